@@ -18,9 +18,6 @@ metadata:
 spec:
   replicas: 3
   replicationFactor: 3
-  quorums:
-    read: 2
-    write: 2
   topology:
     zones: [zone-a, zone-b, zone-c]
   storage:
@@ -30,4 +27,3 @@ spec:
       claimName: demo-backups
   resp:
     scripts: true
-    splitLargeTransactions: true

@@ -8,7 +8,7 @@ spec:
   storage:
     size: 1Gi
   security:
-    # Without this, anyone who reaches the load balancer can read and write all keys.
+    # The default on Kubernetes. The operator exposes no cluster that is open only by default.
     clientAuth: Required
   service:
     type: LoadBalancer

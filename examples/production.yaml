@@ -9,7 +9,6 @@ metadata:
 spec:
   replicas: 3
   replicationFactor: 3
-  defaultConsistency: Quorum
   topology:
     zones: [zone-a, zone-b, zone-c]
   resources:
@@ -19,7 +18,14 @@ spec:
     size: 20Gi
   security:
     clientAuth: Required
+    # Each application gets its own rule, instead of the Secret demo-app with access to all keys.
+    applicationSecret: false
     access:
+      # The operator creates the Secret sessions-kv, with a token, the CA and the cluster's addresses.
+      - user: sessions
+        secret: sessions-kv
+        allow: [Read, Write]
+        prefixes: [sessions/]
       # Pods with the ServiceAccount api in the namespace orders. See client-pod.yaml.
       - serviceAccount: orders/api
         allow: [Read, Write]
@@ -27,7 +33,9 @@ spec:
       # Every pod in the namespace reports.
       - serviceAccount: reports/*
         allow: [Read]
+        allKeys: true
       # A client outside Kubernetes. "kv token new" prints a token and its hash.
       # - user: importer
       #   tokenSha256: [HASH]
       #   allow: [Write]
+      #   prefixes: [imports/]

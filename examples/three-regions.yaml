@@ -8,7 +8,6 @@ metadata:
 spec:
   replicas: 3
   replicationFactor: 3
-  defaultConsistency: Quorum
   topology:
     key: topology.kubernetes.io/region
     zones: [eu-west-1, eu-west-2, eu-central-1]

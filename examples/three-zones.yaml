@@ -6,9 +6,6 @@ metadata:
 spec:
   replicas: 3
   replicationFactor: 3
-  quorums:
-    read: 2
-    write: 2
   topology:
     zones: [zone-a, zone-b, zone-c]
   storage:

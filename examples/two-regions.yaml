@@ -1,6 +1,7 @@
 # Two linked clusters on one machine: kv local up --example examples/two-regions.yaml
 # east is the primary. west holds a read-only copy, but also accepts writes of the keys that start with carts/.
-# The addresses are the ports that local mode opens. On Kubernetes, use the other cluster's Service or load balancer.
+# The addresses are the ports that local mode opens. On Kubernetes, use the other cluster's Service or load balancer,
+# and give each link credentials, as in protected-link.yaml.
 # See docs/guides/regions.md.
 apiVersion: kvcluster.io/v1beta1
 kind: KvCluster

@@ -63,7 +63,7 @@ security:
   defaultPeerTls: Auto
   # -- `spec.security.clientAuth` of new clusters that omit it: `Disabled`, `Permissive` or `Required`. Existing clusters
   # keep their mode.
-  defaultClientAuth: Disabled
+  defaultClientAuth: Required
   # -- How long clients have to load a new CA before the nodes use it. Applies after the annotation
   # `kvcluster.io/renew=ca` and after a change of the server certificate.
   caRotationClientWait: 10m

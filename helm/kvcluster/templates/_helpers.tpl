@@ -122,7 +122,7 @@ an upgrade keeps the value recorded in an annotation of the Deployment, or "was"
 
 {{/* The security values as YAML, with their defaults. Fails on a combination with which no new cluster could start. */}}
 {{- define "kvcluster.security" -}}
-{{- $security := merge (dict) (.Values.security | default dict) (dict "defaultPeerTls" "Auto" "defaultClientAuth" "Disabled" "caRotationClientWait" "10m") -}}
+{{- $security := merge (dict) (.Values.security | default dict) (dict "defaultPeerTls" "Auto" "defaultClientAuth" "Required" "caRotationClientWait" "10m") -}}
 {{- if and (eq $security.defaultClientAuth "Required") (eq $security.defaultPeerTls "Disabled") -}}
 {{- fail "security.defaultPeerTls cannot be Disabled when security.defaultClientAuth is Required, because the peer port bypasses authorization" -}}
 {{- end -}}

@@ -122,6 +122,21 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ inclu
 subjects:
   - {{- toYaml $subject | nindent 4 }}
 {{- end }}
+{{- if not .Values.watchNamespaces }}
+---
+# Lets a Service Binding controller read status.binding.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ include "kvcluster.name" . }}-binding
+  labels:
+    servicebinding.io/controller: "true"
+    {{- include "kvcluster.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [kvcluster.io]
+    resources: [kvclusters]
+    verbs: [get, list, watch]
+{{- end }}
 {{- if .Values.leaderElection }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

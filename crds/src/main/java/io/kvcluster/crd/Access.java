@@ -8,7 +8,6 @@ import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A rule that grants permissions to one identity. */
@@ -19,11 +18,10 @@ import org.jspecify.annotations.Nullable;
         reason = "FieldValueInvalid",
         message = "spec.security.access needs exactly one of serviceAccount, user and certificate in each rule")
 @ValidationRule(
-        value = "has(self.user) == has(self.tokenSha256)",
+        value = "(has(self.tokenSha256) ? 1 : 0) + (has(self.secret) ? 1 : 0) == (has(self.user) ? 1 : 0)",
         fieldPath = ".tokenSha256",
         reason = "FieldValueInvalid",
-        message =
-                "spec.security.access.tokenSha256 is required with user, and not allowed otherwise; kv token new prints a token and its hash")
+        message = Access.NEEDS_TOKEN)
 // The API server quotes a value that fails a pattern. A rule on the enclosing object keeps a pasted token out of the
 // error.
 @ValidationRule(
@@ -39,24 +37,16 @@ import org.jspecify.annotations.Nullable;
         message =
                 "spec.security.access.user cannot be admin, which is reserved for the user in the Secret NAME-admin; choose another name")
 @ValidationRule(
-        value = "!" + Access.HAS_PREFIXES + " || " + Access.ALLOWS_PREFIXES,
+        value = "!has(self.prefixes) || !('Admin' in self.allow || 'Replicate' in self.allow)",
         fieldPath = ".prefixes",
         reason = "FieldValueInvalid",
         message =
                 "spec.security.access.prefixes cannot be combined with Admin or Replicate, which apply to all keys; use a separate rule")
 @ValidationRule(
-        value = "!has(self.prefix)",
-        fieldPath = ".prefix",
+        value = "!has(self.prefixes) || !has(self.allKeys) || !self.allKeys",
+        fieldPath = ".allKeys",
         reason = "FieldValueInvalid",
-        message = Access.MISSPELLED_PREFIXES)
-// In Kubernetes, has() is false for a null. Only the number of fields reveals one.
-@ValidationRule(
-        value = Access.HAS_PREFIXES + " || !" + Access.ALLOWS_PREFIXES
-                + " || size(dyn(self)) <= 1 + (has(self.serviceAccount) ? 1 : 0) + (has(self.user) ? 1 : 0)"
-                + " + (has(self.certificate) ? 1 : 0) + (has(self.tokenSha256) ? 1 : 0) + (has(self.prefix) ? 1 : 0)",
-        fieldPath = ".prefixes",
-        reason = "FieldValueInvalid",
-        message = Access.EMPTY_PREFIXES)
+        message = Access.TWO_SCOPES)
 public record Access(
         @JsonPropertyDescription(
                 "A ServiceAccount as NAMESPACE/NAME, or all ServiceAccounts of a namespace as NAMESPACE/*. Callers send a projected token with the audience kvcluster.io/NAMESPACE/NAME of the cluster.")
@@ -68,7 +58,7 @@ public record Access(
         String serviceAccount,
 
         @JsonPropertyDescription(
-                "Name of the holder of an API token, as shown in errors and the audit log. Requires tokenSha256. It consists of letters, digits and -_.@, and admin is reserved.")
+                "Name of the holder of an API token, as shown in errors and the audit log. Requires secret or tokenSha256. It consists of letters, digits and -_.@, and admin is reserved.")
         @Nullable @Size(min = 1, max = 63) @ValidationRule(
                 value = "self.matches(r'" + Access.USER + "')",
                 reason = "FieldValueInvalid",
@@ -80,32 +70,36 @@ public record Access(
         @Nullable @Size(min = 1, max = 64) String certificate,
 
         @JsonPropertyDescription(
+                "Name of a Secret in the cluster's namespace whose key token is the user's token. If the Secret does not exist, the operator creates it with a new token, the CA and the cluster's addresses. Otherwise the operator follows its token.")
+        @Nullable @Size(min = 1, max = 253) @TextFormat(regex = Security.OBJECT_NAME, mustBe = "a Secret name such as orders-kv: " + Security.NAME_SYNTAX)
+        String secret,
+
+        @JsonPropertyDescription(
                 "SHA-256 of the user's token in lower-case hex, as printed by kv token new. List two hashes while you rotate the token.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @Size(min = 1, max = 2) List<String> tokenSha256,
 
         @JsonPropertyDescription(
-                "The permissions. Read: get, list and watch. Write: put and delete; conditional writes also need Read. Replicate: the calls of a linked cluster. Admin: everything.")
+                "The permissions. Read: get, list and watch. Write: put and delete; conditional writes also need Read. Script: Lua scripts on the Redis port. Replicate: the calls of a linked cluster. Admin: everything except Script.")
         @Required
-        @Size(min = 1, max = 4) List<Permission> allow,
+        @Size(min = 1, max = 5) List<Permission> allow,
 
         @JsonPropertyDescription(
-                "Restricts Read and Write to the keys with these prefixes, which are literal and have no wildcards. Omit it for all keys. Not allowed with Admin or Replicate. Each has 1 to 128 bytes.")
+                "Restricts Read and Write to the keys with these prefixes, which are literal and have no wildcards. A rule with Read or Write needs either prefixes or allKeys. Not allowed with Admin or Replicate. Each has 1 to 128 bytes.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        // Otherwise the API server drops a null before it validates the rule.
-        @io.fabric8.generator.annotation.Nullable @Size(min = 1, max = Access.MAX_PREFIXES) @ValidationRule(
+        @Size(min = 1, max = Access.MAX_PREFIXES) @ValidationRule(
                 value = "self.all(prefix, prefix != '' && size(bytes(prefix)) <= " + Access.MAX_PREFIX_BYTES + ")",
                 reason = "FieldValueInvalid",
-                message =
-                        "spec.security.access.prefixes must have 1 to 128 bytes each; omit the field to allow all keys")
+                message = "spec.security.access.prefixes must have 1 to 128 bytes each; use allKeys to allow all keys")
         List<String> prefixes,
 
-        @JsonPropertyDescription(
-                "Always rejected; use prefixes. The field exists so that kubectl patch cannot drop this misspelling, which would grant all keys.")
-        @Nullable List<String> prefix) {
-    public static final String MISSPELLED_PREFIXES = "spec.security.access.prefix is not supported; use prefixes";
-    public static final String EMPTY_PREFIXES =
-            "spec.security.access.prefixes has no items; list at least one prefix, or omit the field to allow all keys";
+        @JsonPropertyDescription("If true, Read and Write apply to all keys. Not allowed with prefixes.") @Nullable Boolean allKeys) {
+    public static final String NEEDS_TOKEN =
+            "spec.security.access.tokenSha256 or secret is required with user, but not both, and neither is allowed without user";
+    public static final String NEEDS_SCOPE =
+            "spec.security.access needs prefixes or allKeys: true in each rule with Read or Write";
+    public static final String TWO_SCOPES = "spec.security.access.allKeys cannot be combined with prefixes";
+
     /** The name of the user that the operator generates. */
     public static final String ADMIN_USER = "admin";
 
@@ -121,8 +115,10 @@ public record Access(
 
     static final String USER_RULE =
             "must be a name such as importer: letters, digits and -_.@, starting with a letter or digit";
-    static final String HAS_PREFIXES = "(has(self.prefixes) && dyn(self.prefixes) != null)";
-    static final String ALLOWS_PREFIXES = "self.allow.all(permission, permission == 'Read' || permission == 'Write')";
+
+    /** In CEL, whether no rule of a list {@link #lacksScope}. */
+    static final String ALL_HAVE_SCOPE = ".all(rule, has(rule.prefixes) || has(rule.allKeys) && rule.allKeys"
+            + " || !('Read' in rule.allow || 'Write' in rule.allow))";
 
     /** A class of operations. */
     public enum Permission {
@@ -130,6 +126,8 @@ public record Access(
         READ,
         @JsonProperty("Write")
         WRITE,
+        @JsonProperty("Script")
+        SCRIPT,
         @JsonProperty("Replicate")
         REPLICATE,
         @JsonProperty("Admin")
@@ -143,9 +141,10 @@ public record Access(
         prefixes = prefixes == null ? List.of() : List.copyOf(prefixes);
     }
 
-    /** Returns an empty list if the rule applies to all keys. Only the schema allows null. */
-    @Override
-    public List<String> prefixes() {
-        return Objects.requireNonNull(prefixes);
+    /** Returns whether the rule allows Read or Write without saying on which keys. */
+    public boolean lacksScope() {
+        return prefixes.isEmpty()
+                && !Boolean.TRUE.equals(allKeys)
+                && (allow.contains(Permission.READ) || allow.contains(Permission.WRITE));
     }
 }

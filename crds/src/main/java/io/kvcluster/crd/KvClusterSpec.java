@@ -10,6 +10,7 @@ import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ import org.jspecify.annotations.Nullable;
         reason = "FieldValueInvalid",
         message = "spec.resolver must be set when spec.conflictResolution is Custom, and omitted otherwise")
 @ValidationRule(
-        value = "self.defaultConsistency != 'Strong' || self.conflictResolution == 'LastWriterWins'",
+        value = KvClusterSpec.NOT_STRONG + " || self.conflictResolution == 'LastWriterWins'",
         fieldPath = ".defaultConsistency",
         reason = "FieldValueInvalid",
         message =
@@ -111,7 +112,7 @@ import org.jspecify.annotations.Nullable;
         message =
                 "spec.mode must be Leaderless on a primary with spec.link.multiWriterPrefixes, because Raft cannot control keys that the other cluster writes")
 @ValidationRule(
-        value = KvClusterSpec.NO_MULTI_WRITER_PRIMARY + " || self.defaultConsistency != 'Strong'",
+        value = KvClusterSpec.NO_MULTI_WRITER_PRIMARY + " || " + KvClusterSpec.NOT_STRONG,
         fieldPath = ".defaultConsistency",
         reason = "FieldValueInvalid",
         message =
@@ -149,9 +150,8 @@ public record KvClusterSpec(
         Mode mode,
 
         @JsonPropertyDescription(
-                "Consistency level of requests that do not specify one. Quorum, All and Strong are linearizable; Eventual is not. Strong requires conflictResolution LastWriterWins.")
-        @Default("Eventual")
-        Consistency defaultConsistency,
+                "Consistency level of requests that do not specify one. Quorum, All and Strong are linearizable; Eventual is not. Strong requires conflictResolution LastWriterWins. Defaults to Quorum, or to Eventual if quorums declares other quorums than majorities.")
+        @Nullable Consistency defaultConsistency,
 
         @JsonPropertyDescription(
                 "How concurrent writes to a key are resolved. LastWriterWins keeps the value with the highest version. Siblings keeps all values until a write whose context includes them replaces them. Custom merges the values with the resolver named in resolver.")
@@ -253,7 +253,8 @@ public record KvClusterSpec(
 
         @JsonPropertyDescription(
                 "TLS, authentication and authorization. Changes restart no pod, except to add the security volume to pods that lack it.")
-        @Nullable Security security,
+        @Default("{}")
+        Security security,
 
         @JsonPropertyDescription(
                 "Opens port 6379 for Redis clients; {} selects the defaults. Requires conflictResolution LastWriterWins. Adding, removing or changing it restarts the pods one at a time.")
@@ -262,6 +263,10 @@ public record KvClusterSpec(
         @JsonPropertyDescription(
                 "Settings of the client Service, which has the name of the cluster. The Services NAME-nodes and NAME-leader always stay internal. No change restarts a pod.")
         @Nullable ServiceSettings service,
+
+        @JsonPropertyDescription(
+                "Restricts the sources that the NetworkPolicy admits to the client ports. If omitted, it admits all sources. No change restarts a pod.")
+        @Nullable NetworkPolicySettings networkPolicy,
 
         @JsonPropertyDescription(
                 "Labels and annotations for every object of the cluster, including existing pods and PVCs. Removing an entry removes it from the objects. Entries in podTemplate and service take precedence. No change restarts a running pod.")
@@ -273,7 +278,7 @@ public record KvClusterSpec(
         Boolean readOnly,
 
         @JsonPropertyDescription(
-                "If true, the operator keeps updating the status and renewing certificates, but makes no other changes. The cluster can still be deleted.")
+                "If true, the operator keeps updating the status, renewing certificates and applying access rules, but makes no other changes. The cluster can still be deleted.")
         @Default("false")
         Boolean paused,
 
@@ -284,6 +289,7 @@ public record KvClusterSpec(
     public static final String NO_REPLICAS =
             "spec.replicas must be at least 1; to stop all pods and keep their data, set spec.stopped to true";
 
+    static final String NOT_STRONG = "!has(self.defaultConsistency) || self.defaultConsistency != 'Strong'";
     static final String NO_MULTI_WRITER_PRIMARY = "!has(self.link) || self.link.role != 'Primary'"
             + " || !has(self.link.multiWriterPrefixes) || size(self.link.multiWriterPrefixes) == 0";
 
@@ -294,13 +300,13 @@ public record KvClusterSpec(
         replicas = replicas == null ? Integer.valueOf(3) : replicas;
         replicationFactor = replicationFactor == null ? Integer.valueOf(3) : replicationFactor;
         mode = mode == null ? Mode.LEADERLESS : mode;
-        defaultConsistency = defaultConsistency == null ? Consistency.EVENTUAL : defaultConsistency;
         conflictResolution = conflictResolution == null ? ConflictResolution.LAST_WRITER_WINS : conflictResolution;
         partitions = partitions == null ? Integer.valueOf(64) : partitions;
         imagePullPolicy = imagePullPolicy == null ? ImagePullPolicy.IF_NOT_PRESENT : imagePullPolicy;
         storage = storage == null ? new Storage(null, null, null) : storage;
         durability = durability == null ? Durability.FSYNC : durability;
         healing = healing == null ? new Healing(null, null) : healing;
+        security = security == null ? new Security(null, null, List.of(), null, null, null, null, null) : security;
         readOnly = readOnly == null ? Boolean.FALSE : readOnly;
         paused = paused == null ? Boolean.FALSE : paused;
         stopped = stopped == null ? Boolean.FALSE : stopped;
@@ -316,15 +322,36 @@ public record KvClusterSpec(
      * follower serves reads alone.
      */
     public int readQuorum() {
-        if (ledByOne()) {
-            return 1;
-        }
-        return quorums == null || quorums.read() == null ? majority() : quorums.read();
+        return ledByOne() ? 1 : declaredReadQuorum();
     }
 
     /** Returns the write quorum of level eventual, by default a majority. */
     public int writeQuorum() {
         return quorums == null || quorums.write() == null ? majority() : quorums.write();
+    }
+
+    /** Returns the level of requests that name none. Unless the spec sets it, declared quorums select the level that uses them. */
+    public Consistency defaultLevel() {
+        if (defaultConsistency != null) {
+            return defaultConsistency;
+        }
+        return hasOwnQuorums() && (!ledByOne() || declaredReadQuorum() == 1)
+                ? Consistency.EVENTUAL
+                : Consistency.QUORUM;
+    }
+
+    /** Returns whether requests that name no level ignore a declared quorum. */
+    public boolean ignoresDeclaredQuorums() {
+        return hasOwnQuorums() && (defaultLevel() != Consistency.EVENTUAL || declaredReadQuorum() != readQuorum());
+    }
+
+    /** In single-leader mode, the write quorum applies at every level, so only the read quorum counts. */
+    private boolean hasOwnQuorums() {
+        return declaredReadQuorum() != majority() || (!ledByOne() && writeQuorum() != majority());
+    }
+
+    private int declaredReadQuorum() {
+        return quorums == null || quorums.read() == null ? majority() : quorums.read();
     }
 
     /** Returns the Raft election timeout in milliseconds, or the nodes' default if it is not set. */

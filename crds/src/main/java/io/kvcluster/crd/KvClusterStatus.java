@@ -55,6 +55,14 @@ public record KvClusterStatus(
 
         @JsonPropertyDescription("The published security settings and the expiry of the certificates.") @Nullable SecurityState security,
 
+        @JsonPropertyDescription(
+                "The Secret with the credentials and addresses for applications. Omitted if the cluster has none.")
+        @Nullable Binding binding,
+
+        @JsonPropertyDescription(
+                "The settings in effect that give up a guarantee of the defaults, each with a remedy. Omitted if there are none.")
+        @Nullable List<UnsafeSetting> unsafeSettings,
+
         @JsonPropertyDescription("The members of the ring, and the pods that have yet to join it.")
         List<MemberStatus> members,
 

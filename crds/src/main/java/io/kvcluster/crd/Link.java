@@ -29,9 +29,13 @@ public record Link(
         String address,
 
         @JsonPropertyDescription(
-                "Name of a Secret in the cluster's namespace, with credentials for the other cluster: ca.crt, server-name, and either token or tls.crt and tls.key. They need the permission Replicate there. If omitted, the link uses plaintext.")
+                "Name of a Secret in the cluster's namespace, with credentials for the other cluster: ca.crt, server-name, and either token or tls.crt and tls.key. They need the permission Replicate there. A new link needs this field or allowPlaintext.")
         @Nullable @Size(min = 1, max = 253) @TextFormat(regex = Security.OBJECT_NAME, mustBe = "a Secret name such as west: " + TextFormat.LOWER_CASE_NAME)
         String credentialsSecret,
+
+        @JsonPropertyDescription(
+                "If true, a link without credentialsSecret connects in plaintext and without credentials. That needs security.clientAuth Disabled or Permissive in both clusters. Defaults to false.")
+        @Nullable Boolean allowPlaintext,
 
         @JsonPropertyDescription(
                 "Key prefixes that both clusters can write. Level Strong and conditional writes are not available for these keys. An empty string selects all keys. The list must be the same in both clusters, and cannot change while they are linked. Each prefix has at most 1024 bytes.")

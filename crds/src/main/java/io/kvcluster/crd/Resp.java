@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Resp(
         @JsonPropertyDescription(
-                "PerKey runs the pipelined commands of a connection concurrently, unless they share a key. Strict runs one at a time.")
-        @Default("PerKey")
+                "Strict: the commands of a connection take effect in the order in which they were sent, as in Redis. PerKey: pipelined commands keep their order only if they share a key, which is faster.")
+        @Default("Strict")
         PipelineOrder pipelineOrder,
 
         @JsonPropertyDescription(
@@ -20,12 +20,12 @@ public record Resp(
         Boolean allowFlushAll,
 
         @JsonPropertyDescription(
-                "Runs an EXEC or MSET that exceeds the limits of a transaction in consecutive parts, which are not atomic together. Otherwise it fails.")
+                "Runs an EXEC, MSET or DEL that exceeds the limits of a transaction in consecutive parts, which are not atomic together. Otherwise it fails.")
         @Default("false")
         Boolean splitLargeTransactions,
 
         @JsonPropertyDescription(
-                "Allows Lua scripts. They run in native code inside the nodes, so enable them only for trusted clients.")
+                "Allows Lua scripts for every client. They run in native code inside the nodes, so prefer to grant the permission Script to trusted identities.")
         @Default("false")
         Boolean scripts) {
 
@@ -42,7 +42,7 @@ public record Resp(
             @Nullable Boolean allowFlushAll,
             @Nullable Boolean splitLargeTransactions,
             @Nullable Boolean scripts) {
-        this.pipelineOrder = pipelineOrder == null ? PipelineOrder.PER_KEY : pipelineOrder;
+        this.pipelineOrder = pipelineOrder == null ? PipelineOrder.STRICT : pipelineOrder;
         this.allowFlushAll = Boolean.TRUE.equals(allowFlushAll);
         this.splitLargeTransactions = Boolean.TRUE.equals(splitLargeTransactions);
         this.scripts = Boolean.TRUE.equals(scripts);

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
         message = "spec.service.nodePorts" + ServiceSettings.NEEDS_EXPOSURE)
 public record ServiceSettings(
         @JsonPropertyDescription(
-                "Type of the Service. With NodePort or LoadBalancer, the operator raises a warning unless security.clientAuth is Required. If it is, the Service omits port 8080, which then serves only health checks and metrics.")
+                "Type of the Service. NodePort and LoadBalancer take effect only if the cluster requires authentication, or if security.clientAuth is set to Disabled or Permissive. With authentication, the Service omits port 8080, which then serves only health checks and metrics.")
         @Default("ClusterIP")
         Type type,
 

@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "28"
+    kvcluster.io/revision: "29"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -590,10 +590,10 @@ spec:
                 - Siblings
                 type: string
               defaultConsistency:
-                default: Eventual
                 description: Consistency level of requests that do not specify one.
                   Quorum, All and Strong are linearizable; Eventual is not. Strong
-                  requires conflictResolution LastWriterWins.
+                  requires conflictResolution LastWriterWins. Defaults to Quorum,
+                  or to Eventual if quorums declares other quorums than majorities.
                 enum:
                 - All
                 - Eventual
@@ -927,6 +927,11 @@ spec:
                         such as west.example.com:50051'''
                       reason: FieldValueInvalid
                       rule: self.matches(r'^([A-Za-z0-9][-.A-Za-z0-9_]{0,252}|\[[0-9A-Fa-f:.]{2,45}\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$')
+                  allowPlaintext:
+                    description: If true, a link without credentialsSecret connects
+                      in plaintext and without credentials. That needs security.clientAuth
+                      Disabled or Permissive in both clusters. Defaults to false.
+                    type: boolean
                   bytesPerSecond:
                     default: 20Mi
                     description: Maximum bytes per second at which each node sends
@@ -954,7 +959,7 @@ spec:
                     description: 'Name of a Secret in the cluster''s namespace, with
                       credentials for the other cluster: ca.crt, server-name, and
                       either token or tls.crt and tls.key. They need the permission
-                      Replicate there. If omitted, the link uses plaintext.'
+                      Replicate there. A new link needs this field or allowPlaintext.'
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -1022,6 +1027,22 @@ spec:
                 - Leaderless
                 - SingleLeader
                 type: string
+              networkPolicy:
+                description: Restricts the sources that the NetworkPolicy admits to
+                  the client ports. If omitted, it admits all sources. No change restarts
+                  a pod.
+                properties:
+                  from:
+                    description: 'The sources that may connect to the client ports,
+                      in the format of ingress.from in a NetworkPolicy: podSelector,
+                      namespaceSelector or ipBlock. The cluster''s pods and the operator
+                      are always admitted. If the list is empty or omitted, no other
+                      source is.'
+                    items:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                type: object
               partitions:
                 default: 64
                 description: Number of partitions of the key space, which are the
@@ -1059,9 +1080,9 @@ spec:
                   rule: self == oldSelf
               paused:
                 default: false
-                description: If true, the operator keeps updating the status and renewing
-                  certificates, but makes no other changes. The cluster can still
-                  be deleted.
+                description: If true, the operator keeps updating the status, renewing
+                  certificates and applying access rules, but makes no other changes.
+                  The cluster can still be deleted.
                 type: boolean
               podTemplate:
                 description: Strategic merge patch for the generated pod template.
@@ -1163,51 +1184,61 @@ spec:
                       also delete the keys of gRPC and HTTP clients.
                     type: boolean
                   pipelineOrder:
-                    default: PerKey
-                    description: PerKey runs the pipelined commands of a connection
-                      concurrently, unless they share a key. Strict runs one at a
-                      time.
+                    default: Strict
+                    description: 'Strict: the commands of a connection take effect
+                      in the order in which they were sent, as in Redis. PerKey: pipelined
+                      commands keep their order only if they share a key, which is
+                      faster.'
                     enum:
                     - PerKey
                     - Strict
                     type: string
                   scripts:
                     default: false
-                    description: Allows Lua scripts. They run in native code inside
-                      the nodes, so enable them only for trusted clients.
+                    description: Allows Lua scripts for every client. They run in
+                      native code inside the nodes, so prefer to grant the permission
+                      Script to trusted identities.
                     type: boolean
                   splitLargeTransactions:
                     default: false
-                    description: Runs an EXEC or MSET that exceeds the limits of a
-                      transaction in consecutive parts, which are not atomic together.
-                      Otherwise it fails.
+                    description: Runs an EXEC, MSET or DEL that exceeds the limits
+                      of a transaction in consecutive parts, which are not atomic
+                      together. Otherwise it fails.
                     type: boolean
                 type: object
               security:
+                default: {}
                 description: TLS, authentication and authorization. Changes restart
                   no pod, except to add the security volume to pods that lack it.
                 properties:
                   access:
+                    default: []
                     description: Rules that grant permissions. Each names exactly
                       one of serviceAccount, user and certificate. An identity has
-                      the permissions of all rules that name it, and no others. Requires
-                      clientAuth, and has no effect while that is Disabled. At most
-                      256 rules, with 100 KiB of JSON in total.
+                      the permissions of all rules that name it, and no others. The
+                      rules have no effect while clientAuth is Disabled. At most 256
+                      rules, with 100 KiB of JSON in total.
                     items:
                       properties:
+                        allKeys:
+                          description: If true, Read and Write apply to all keys.
+                            Not allowed with prefixes.
+                          type: boolean
                         allow:
                           description: 'The permissions. Read: get, list and watch.
                             Write: put and delete; conditional writes also need Read.
-                            Replicate: the calls of a linked cluster. Admin: everything.'
+                            Script: Lua scripts on the Redis port. Replicate: the
+                            calls of a linked cluster. Admin: everything except Script.'
                           items:
                             enum:
                             - Admin
                             - Read
                             - Replicate
+                            - Script
                             - Write
                             maxLength: 16
                             type: string
-                          maxItems: 4
+                          maxItems: 5
                           minItems: 1
                           type: array
                         certificate:
@@ -1216,31 +1247,43 @@ spec:
                           maxLength: 64
                           minLength: 1
                           type: string
-                        prefix:
-                          description: Always rejected; use prefixes. The field exists
-                            so that kubectl patch cannot drop this misspelling, which
-                            would grant all keys.
-                          items:
-                            type: string
-                          type: array
                         prefixes:
                           description: Restricts Read and Write to the keys with these
-                            prefixes, which are literal and have no wildcards. Omit
-                            it for all keys. Not allowed with Admin or Replicate.
-                            Each has 1 to 128 bytes.
+                            prefixes, which are literal and have no wildcards. A rule
+                            with Read or Write needs either prefixes or allKeys. Not
+                            allowed with Admin or Replicate. Each has 1 to 128 bytes.
                           items:
                             maxLength: 128
                             type: string
                           maxItems: 16
                           minItems: 1
-                          nullable: true
                           type: array
                           x-kubernetes-validations:
                           - message: spec.security.access.prefixes must have 1 to
-                              128 bytes each; omit the field to allow all keys
+                              128 bytes each; use allKeys to allow all keys
                             reason: FieldValueInvalid
                             rule: self.all(prefix, prefix != '' && size(bytes(prefix))
                               <= 128)
+                        secret:
+                          description: Name of a Secret in the cluster's namespace
+                            whose key token is the user's token. If the Secret does
+                            not exist, the operator creates it with a new token, the
+                            CA and the cluster's addresses. Otherwise the operator
+                            follows its token.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'spec.security.access[].secret must be a Secret
+                              name such as orders-kv: lower-case letters, digits,
+                              hyphens and dots, with a letter or digit at both ends
+                              of each part'
+                            messageExpression: '''spec.security.access[].secret is
+                              '' + self + '' but must be a Secret name such as orders-kv:
+                              lower-case letters, digits, hyphens and dots, with a
+                              letter or digit at both ends of each part'''
+                            reason: FieldValueInvalid
+                            rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                         serviceAccount:
                           description: A ServiceAccount as NAMESPACE/NAME, or all
                             ServiceAccounts of a namespace as NAMESPACE/*. Callers
@@ -1265,8 +1308,9 @@ spec:
                           type: array
                         user:
                           description: Name of the holder of an API token, as shown
-                            in errors and the audit log. Requires tokenSha256. It
-                            consists of letters, digits and -_.@, and admin is reserved.
+                            in errors and the audit log. Requires secret or tokenSha256.
+                            It consists of letters, digits and -_.@, and admin is
+                            reserved.
                           maxLength: 63
                           minLength: 1
                           type: string
@@ -1289,11 +1333,12 @@ spec:
                         rule: '(has(self.serviceAccount) ? 1 : 0) + (has(self.user)
                           ? 1 : 0) + (has(self.certificate) ? 1 : 0) == 1'
                       - fieldPath: .tokenSha256
-                        message: spec.security.access.tokenSha256 is required with
-                          user, and not allowed otherwise; kv token new prints a token
-                          and its hash
+                        message: spec.security.access.tokenSha256 or secret is required
+                          with user, but not both, and neither is allowed without
+                          user
                         reason: FieldValueInvalid
-                        rule: has(self.user) == has(self.tokenSha256)
+                        rule: '(has(self.tokenSha256) ? 1 : 0) + (has(self.secret)
+                          ? 1 : 0) == (has(self.user) ? 1 : 0)'
                       - fieldPath: .tokenSha256
                         message: spec.security.access.tokenSha256 must list SHA-256
                           hashes of 64 lower-case hex digits, not tokens; kv token
@@ -1312,32 +1357,49 @@ spec:
                           with Admin or Replicate, which apply to all keys; use a
                           separate rule
                         reason: FieldValueInvalid
-                        rule: '!(has(self.prefixes) && dyn(self.prefixes) != null)
-                          || self.allow.all(permission, permission == ''Read'' ||
-                          permission == ''Write'')'
-                      - fieldPath: .prefix
-                        message: spec.security.access.prefix is not supported; use
+                        rule: '!has(self.prefixes) || !(''Admin'' in self.allow ||
+                          ''Replicate'' in self.allow)'
+                      - fieldPath: .allKeys
+                        message: spec.security.access.allKeys cannot be combined with
                           prefixes
                         reason: FieldValueInvalid
-                        rule: '!has(self.prefix)'
-                      - fieldPath: .prefixes
-                        message: spec.security.access.prefixes has no items; list
-                          at least one prefix, or omit the field to allow all keys
-                        reason: FieldValueInvalid
-                        rule: '(has(self.prefixes) && dyn(self.prefixes) != null)
-                          || !self.allow.all(permission, permission == ''Read'' ||
-                          permission == ''Write'') || size(dyn(self)) <= 1 + (has(self.serviceAccount)
-                          ? 1 : 0) + (has(self.user) ? 1 : 0) + (has(self.certificate)
-                          ? 1 : 0) + (has(self.tokenSha256) ? 1 : 0) + (has(self.prefix)
-                          ? 1 : 0)'
+                        rule: '!has(self.prefixes) || !has(self.allKeys) || !self.allKeys'
                     maxItems: 256
                     type: array
+                    x-kubernetes-validations:
+                    - message: 'spec.security.access needs prefixes or allKeys: true
+                        in each rule with Read or Write'
+                      optionalOldSelf: true
+                      reason: FieldValueInvalid
+                      rule: oldSelf.hasValue() || self.all(rule, has(rule.prefixes)
+                        || has(rule.allKeys) && rule.allKeys || !('Read' in rule.allow
+                        || 'Write' in rule.allow))
+                    - message: 'spec.security.access needs prefixes or allKeys: true
+                        in each rule with Read or Write'
+                      reason: FieldValueInvalid
+                      rule: self.all(rule, has(rule.prefixes) || has(rule.allKeys)
+                        && rule.allKeys || !('Read' in rule.allow || 'Write' in rule.allow))
+                        || !oldSelf.all(rule, has(rule.prefixes) || has(rule.allKeys)
+                        && rule.allKeys || !('Read' in rule.allow || 'Write' in rule.allow))
+                  allowPlaintextTokens:
+                    description: If true, the gRPC, HTTP and Redis ports also accept
+                      tokens without TLS. Use it if a service mesh encrypts the traffic,
+                      or if a client cannot add a CA. Defaults to false.
+                    type: boolean
+                  applicationSecret:
+                    description: Whether the operator maintains the Secret NAME-app,
+                      whose token can read and write all keys. If omitted, a cluster
+                      gets it when it first authenticates clients, and an existing
+                      cluster keeps its state. A rule in access that names this Secret
+                      replaces these permissions.
+                    type: boolean
                   clientAuth:
                     description: 'Client authentication. Disabled: callers are not
                       checked. Permissive: all callers are served, and requests that
                       Required would reject are counted and logged. Required: callers
                       need TLS, credentials and a rule in access. If omitted, an existing
-                      cluster keeps its mode, and a new one uses the Helm value security.defaultClientAuth.'
+                      cluster keeps its mode, and a new one uses the Helm value security.defaultClientAuth,
+                      which is Required.'
                     enum:
                     - Disabled
                     - Permissive
@@ -1418,13 +1480,36 @@ spec:
                     - secretName
                     - serverName
                     type: object
+                  tokenOverlap:
+                    description: How long a token stays valid after it was replaced
+                      in its Secret, so that clients can load the new one. From 1s
+                      to 168h; defaults to 10m.
+                    maxLength: 32
+                    minLength: 2
+                    type: string
+                    x-kubernetes-validations:
+                    - message: spec.security.tokenOverlap must be a duration such
+                        as 5s, 1h30m or 7d, with the units w, d, h, m, s and ms in
+                        this order
+                      messageExpression: '''spec.security.tokenOverlap is '' + self
+                        + '' but must be a duration such as 5s, 1h30m or 7d, with
+                        the units w, d, h, m, s and ms in this order'''
+                      reason: FieldValueInvalid
+                      rule: self.matches('^(?:([0-9]{1,9}(?:[.][0-9]+)?)w)?(?:([0-9]{1,9}(?:[.][0-9]+)?)d)?(?:([0-9]{1,9}(?:[.][0-9]+)?)h)?(?:([0-9]{1,9}(?:[.][0-9]+)?)m)?(?:([0-9]{1,9}(?:[.][0-9]+)?)s)?(?:([0-9]{1,9}(?:[.][0-9]+)?)ms)?$')
+                    - message: spec.security.tokenOverlap must be from 1s to 168h
+                      messageExpression: '''spec.security.tokenOverlap is '' + self
+                        + '' but must be from 1s to 168h'''
+                      reason: FieldValueInvalid
+                      rule: '!self.matches(''^(?:([0-9]{1,9}(?:[.][0-9]+)?)w)?(?:([0-9]{1,9}(?:[.][0-9]+)?)d)?(?:([0-9]{1,9}(?:[.][0-9]+)?)h)?(?:([0-9]{1,9}(?:[.][0-9]+)?)m)?(?:([0-9]{1,9}(?:[.][0-9]+)?)s)?(?:([0-9]{1,9}(?:[.][0-9]+)?)ms)?$'')
+                        || [int(double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+w'').find(''[0-9.]+''))
+                        * 604800000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+d'').find(''[0-9.]+''))
+                        * 86400000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+h'').find(''[0-9.]+''))
+                        * 3600000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+m'').find(''[0-9.]+''))
+                        * 60000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+s'').find(''[0-9.]+''))
+                        * 1000.0 + double(''0'' + self.replace(''ms'', ''x'').find(''[0-9.]+x'').find(''[0-9.]+''))
+                        * 1.0 + 0.5)].all(millis, millis >= 1000 && millis <= 604800000)'
                 type: object
                 x-kubernetes-validations:
-                - fieldPath: .clientAuth
-                  message: spec.security.clientAuth must be set together with spec.security.access;
-                    use Required to enforce the rules, or Permissive to try them
-                  reason: FieldValueInvalid
-                  rule: '!has(self.access) || size(self.access) == 0 || has(self.clientAuth)'
                 - fieldPath: .peerTls
                   message: spec.security.peerTls cannot be Disabled when spec.security.clientAuth
                     is Required, because the peer port bypasses authorization
@@ -1501,10 +1586,10 @@ spec:
                     type: object
                   type:
                     default: ClusterIP
-                    description: Type of the Service. With NodePort or LoadBalancer,
-                      the operator raises a warning unless security.clientAuth is
-                      Required. If it is, the Service omits port 8080, which then
-                      serves only health checks and metrics.
+                    description: Type of the Service. NodePort and LoadBalancer take
+                      effect only if the cluster requires authentication, or if security.clientAuth
+                      is set to Disabled or Permissive. With authentication, the Service
+                      omits port 8080, which then serves only health checks and metrics.
                     enum:
                     - ClusterIP
                     - LoadBalancer
@@ -1784,8 +1869,8 @@ spec:
               message: spec.defaultConsistency can be Strong only when spec.conflictResolution
                 is LastWriterWins, because a Raft group stores one value per key
               reason: FieldValueInvalid
-              rule: self.defaultConsistency != 'Strong' || self.conflictResolution
-                == 'LastWriterWins'
+              rule: '!has(self.defaultConsistency) || self.defaultConsistency != ''Strong''
+                || self.conflictResolution == ''LastWriterWins'''
             - fieldPath: .link
               message: spec.link.role cannot be Secondary together with spec.bootstrap.restore,
                 because a secondary receives all its data from its primary
@@ -1804,8 +1889,8 @@ spec:
                 the other cluster writes
               reason: FieldValueInvalid
               rule: '!has(self.link) || self.link.role != ''Primary'' || !has(self.link.multiWriterPrefixes)
-                || size(self.link.multiWriterPrefixes) == 0 || self.defaultConsistency
-                != ''Strong'''
+                || size(self.link.multiWriterPrefixes) == 0 || !has(self.defaultConsistency)
+                || self.defaultConsistency != ''Strong'''
             - fieldPath: .durability
               message: spec.durability must be Fsync on a primary with spec.link.multiWriterPrefixes,
                 because the other cluster does not resend acknowledged records
@@ -1864,6 +1949,14 @@ spec:
                 description: 'One-word summary of the condition Recoverable: Off without
                   spec.backup, or Starting, Current, Behind, Failing or Stopped.'
                 type: string
+              binding:
+                description: The Secret with the credentials and addresses for applications.
+                  Omitted if the cluster has none.
+                properties:
+                  name:
+                    description: Name of the Secret, in the cluster's namespace.
+                    type: string
+                type: object
               blockedBy:
                 description: Problems that block the operator's progress, each with
                   a remedy.
@@ -2211,6 +2304,22 @@ spec:
               selector:
                 description: Label selector of the storage pods.
                 type: string
+              unsafeSettings:
+                description: The settings in effect that give up a guarantee of the
+                  defaults, each with a remedy. Omitted if there are none.
+                items:
+                  properties:
+                    field:
+                      description: The field of the spec.
+                      type: string
+                    remedy:
+                      description: The change that removes the risk.
+                      type: string
+                    risk:
+                      description: The value in effect, and what it allows to happen.
+                      type: string
+                  type: object
+                type: array
               version:
                 description: Version of the storage nodes. Lists several versions
                   if the nodes differ, as during an upgrade.

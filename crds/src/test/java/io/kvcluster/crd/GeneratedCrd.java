@@ -128,6 +128,10 @@ final class GeneratedCrd {
         // A free-form object: the generator's additionalProperties would refuse strings.
         root.getProperties().get("spec").getProperties().get("podTemplate").setAdditionalProperties(null);
         Map<String, JSONSchemaProps> spec = root.getProperties().get("spec").getProperties();
+        JSONSchemaProps source =
+                spec.get("networkPolicy").getProperties().get("from").getItems().getSchema();
+        source.setAdditionalProperties(null);
+        source.setXKubernetesPreserveUnknownFields(true);
         for (JSONSchemaProps quantity : List.of(
                 spec.get("storage").getProperties().get("size"),
                 spec.get("backup").getProperties().get("bytesPerSecond"),

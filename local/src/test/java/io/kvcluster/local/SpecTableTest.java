@@ -109,7 +109,7 @@ class SpecTableTest {
     void doesNotQuoteATokenThatWasPastedInsteadOfItsHash() throws Exception {
         String token = Token.generate().reveal();
         ObjectNode object = Json.parseYamlDocuments(
-                        "{metadata: {name: pasted}, spec: {security: {clientAuth: Required, access: [{user: a, allow: [Read], tokenSha256: ["
+                        "{metadata: {name: pasted}, spec: {security: {clientAuth: Required, access: [{user: a, allow: [Admin], tokenSha256: ["
                                 + token + "]}]}}}")
                 .getFirst();
         assertThatThrownBy(() -> api.resources().create(kind, "default", object, STRICT))

@@ -92,7 +92,7 @@ public record OperatorConfig(
      * KV_NODE_IMAGE_PULL_SECRETS (comma-separated), KV_LEADER_ELECTION (true), KV_LEASE_NAME, KV_OPERATOR_NAMESPACE,
      * KV_OPERATOR_POD, KV_HTTP_ADDRESS, KV_HTTP_PORT (8080), KV_CONSOLE (true), KV_CONSOLE_ANYWHERE (true),
      * KV_PRIVILEGED_PODS (true), KV_DEFAULT_PEER_TLS (Auto),
-     * KV_DEFAULT_CLIENT_AUTH (Disabled), KV_CA_ROTATION_CLIENT_WAIT (10m).
+     * KV_DEFAULT_CLIENT_AUTH (Required), KV_CA_ROTATION_CLIENT_WAIT (10m).
      *
      * <p>The chart sets KV_CONSOLE_ANYWHERE and KV_PRIVILEGED_PODS to false.
      * They default to true so that installations with older manifests keep

@@ -33,7 +33,7 @@ class OperatorConfigTest {
                         true,
                         ImagePullPolicy.IF_NOT_PRESENT,
                         new SecurityDefaults(
-                                Security.PeerTls.AUTO, Security.ClientAuth.DISABLED, Duration.ofMinutes(10))));
+                                Security.PeerTls.AUTO, Security.ClientAuth.REQUIRED, Duration.ofMinutes(10))));
     }
 
     @Test

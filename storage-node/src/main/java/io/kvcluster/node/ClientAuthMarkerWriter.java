@@ -1,11 +1,16 @@
 package io.kvcluster.node;
 
+import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.security.NodeSecurity;
 import io.kvcluster.node.storage.ClientAuthMarker;
 import io.kvcluster.node.storage.Store;
 import io.kvcluster.proto.security.ClientAuthMode;
+import io.kvcluster.proto.security.SecuritySettings;
+import io.kvcluster.security.SecurityVolume;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +31,24 @@ final class ClientAuthMarkerWriter {
     private ClientAuthMarkerWriter(Store store, Loop loop) {
         this.store = store;
         this.loop = loop;
+    }
+
+    /**
+     * <b>Must</b>: only an administrator's choice opens a protected store. Its PVC may have lost the recorded mode, as
+     * one from a snapshot has.
+     *
+     * @throws IOException if the node would serve a protected store to anonymous callers
+     */
+    static void requireProtection(NodeSecurity security, Disk disk, Path directory) throws IOException {
+        Optional<SecuritySettings> settings = security.current().map(SecurityVolume::settings);
+        if (settings.filter(found -> found.getClientAuth() == ClientAuthMode.REQUIRED || found.getExplicitlyOpen())
+                        .isEmpty()
+                && ClientAuthMarker.isSet(disk)) {
+            throw new IOException("the store in " + directory + " is protected by clientAuth Required, but "
+                    + (settings.isEmpty() ? "KV_SECURITY_DIR is not set" : "the cluster does not set a mode")
+                    + ", so the node would serve it to anyone; set spec.security.clientAuth to Required, or to Disabled"
+                    + (settings.isEmpty() ? " with peerTls Required" : "") + " to open it");
+        }
     }
 
     /**

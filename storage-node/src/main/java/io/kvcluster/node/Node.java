@@ -37,7 +37,6 @@ import io.kvcluster.node.seams.EventLoops;
 import io.kvcluster.node.seams.SystemEnvironment;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.MemoryUse;
-import io.kvcluster.node.storage.ClientAuthMarker;
 import io.kvcluster.node.storage.RecoveryProgress;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
@@ -120,11 +119,6 @@ final class Node {
 
         // 1. probes and metrics
 
-        if (config.securityDir() == null && ClientAuthMarker.isSet(environment.disk())) {
-            throw new IOException(
-                    "the store in " + config.dataDir()
-                            + " is protected by clientAuth Required, but KV_SECURITY_DIR is not set, so the node would serve it to anyone; restore the pod's security volume");
-        }
         long startedMillis = environment.clock().wallMillis();
         int partitions = StoredPartitions.of(environment.disk()).orElse(config.partitions());
         if (partitions != config.partitions()) {
@@ -164,6 +158,7 @@ final class Node {
                         health,
                         () -> HttpServer.startProbesOnly(
                                 httpAddresses.main(), eventLoops, httpBackend, environment.clock(), rpcLimits)::close);
+        ClientAuthMarkerWriter.requireProtection(security.volume(), environment.disk(), config.dataDir());
         http = HttpServer.start(
                 httpAddresses,
                 listenAddresses(config.httpsPort(), config.leaderHttpsPort()),

@@ -187,6 +187,27 @@ class ProtectedNodesIT {
                 .hasMessageContaining("KV_SECURITY_DIR is not set");
     }
 
+    @Test
+    void aProtectedStoreOpensToAnonymousCallersOnlyByChoice() throws Exception {
+        TestVolumes.write(TestVolumes.volume(CA, PeerTlsStage.STRICT, ClientAuthMode.REQUIRED), volume());
+        nodes = protectedNodes();
+        nodes.start(0);
+        FileDisk disk = new FileDisk(directory.resolve("node-0"));
+        await().until(() -> ClientAuthMarker.isSet(disk));
+        nodes.stop(0);
+
+        SecurityVolume open = TestVolumes.volume(CA, PeerTlsStage.STRICT, ClientAuthMode.DISABLED);
+        TestVolumes.write(open, volume());
+        assertThatThrownBy(() -> nodes.start(0)).hasMessageContaining("set spec.security.clientAuth to Required");
+
+        TestVolumes.write(
+                open.withSettings(
+                        open.settings().toBuilder().setExplicitlyOpen(true).build()),
+                volume());
+        nodes.start(0);
+        await().until(() -> !ClientAuthMarker.isSet(disk));
+    }
+
     private ThreeNodes protectedNodes() {
         return new ThreeNodes(directory, SUBNET, Map.of("KV_SECURITY_DIR", volume().toString()));
     }

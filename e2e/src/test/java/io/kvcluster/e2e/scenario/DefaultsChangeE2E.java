@@ -43,16 +43,16 @@ final class DefaultsChangeE2E {
         cluster.apply(Spec.of(target));
         cluster.awaitSettled();
         Map<String, String> pods = cluster.incarnations();
-        assertThat(defaultLevelOnEachNode()).containsOnly("eventual");
+        assertThat(defaultLevelOnEachNode()).containsOnly("quorum");
         assertThat(siblingsAfterConcurrentWrites("before")).isEqualTo(1);
 
         try (Traffic traffic = Traffic.start(cluster, LOAD)) {
             traffic.awaitAcknowledged(100, target.patience());
             long begin = System.nanoTime();
-            cluster.patchSpec("{\"defaultConsistency\": \"Quorum\", \"conflictResolution\": \"Siblings\"}");
+            cluster.patchSpec("{\"defaultConsistency\": \"Eventual\", \"conflictResolution\": \"Siblings\"}");
             awaitEpoch(2);
             Duration taken = Duration.ofNanos(System.nanoTime() - begin);
-            assertThat(defaultLevelOnEachNode()).containsOnly("quorum");
+            assertThat(defaultLevelOnEachNode()).containsOnly("eventual");
             assertThat(siblingsAfterConcurrentWrites("siblings")).isEqualTo(2);
 
             traffic.awaitMore(100, target.patience());

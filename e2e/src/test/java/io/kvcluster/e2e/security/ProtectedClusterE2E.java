@@ -48,6 +48,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -206,28 +207,26 @@ final class ProtectedClusterE2E {
         User glob = User.of("glob", "shop/*");
         User reports = User.of("reports", "reports/");
         Map<String, Object> unrestricted = Maps.filterKeys(reports.rule(), field -> !field.equals("prefixes"));
-        String withNull = Serialization.asJson(unrestricted).replace("}", ",\"prefixes\":null}");
+        String misspelled = Serialization.asJson(unrestricted).replace("}", ",\"prefixs\":[\"reports/\"]}");
         assertThatThrownBy(() -> cluster.resource()
                         .patch(
                                 PatchContext.of(PatchType.JSON),
-                                "[{\"op\":\"add\",\"path\":\"/spec/security/access/-\",\"value\":" + withNull + "}]"))
-                .hasMessageContaining("prefixes has no items");
+                                "[{\"op\":\"add\",\"path\":\"/spec/security/access/-\",\"value\":" + misspelled + "}]"))
+                .hasMessageContaining("needs prefixes or allKeys");
 
-        // After an update by kubectl apply, the null remains only in this annotation.
-        String lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
-        cluster.annotate(lastApplied, "{\"spec\":{\"security\":{\"access\":[" + withNull + "]}}}");
-        secured.change(Map.of("access", List.of(shop.rule(), glob.rule(), unrestricted)));
+        secured.change(Map.of("access", List.of(shop.rule(), glob.rule())));
         NodeClient node = cluster.nodes().getFirst();
         assertRefused(node.as(secured.credentials(reports.token())).put("hr/1", "x", QUORUM), 401, "UNAUTHENTICATED");
-        secured.awaitCondition("EmptyPrefixes", "user:reports");
         assertThat(node.as(secured.credentials(glob.token()))
                         .get("shop/7", QUORUM)
                         .text())
                 .contains("FORBIDDEN", "no wildcards");
 
-        cluster.annotate(lastApplied, "{}");
-        secured.change(Map.of("access", List.of(shop.rule(), unrestricted)));
-        assertThat(secured.state().accessToAllKeys()).containsExactly("user:admin", "user:reports");
+        Map<String, Object> allKeys = new HashMap<>(unrestricted);
+        allKeys.put("allKeys", true);
+        secured.change(Map.of("access", List.of(shop.rule(), allKeys)));
+        assertThat(secured.state().accessToAllKeys())
+                .containsExactlyInAnyOrder("user:admin", "user:" + cluster.name() + "-app", "user:reports");
     }
 
     private void ownCertificatesWork() {
@@ -259,7 +258,10 @@ final class ProtectedClusterE2E {
         secured.change(Map.of(
                 "tls", Map.of("secretName", "company-tls", "serverName", "kv.example.com"),
                 "clientCa", "company-ca",
-                "access", List.of(shop.rule(), Map.of("certificate", "edge", "allow", List.of("Read")))));
+                "access",
+                        List.of(
+                                shop.rule(),
+                                Map.of("certificate", "edge", "allow", List.of("Read"), "allKeys", true))));
 
         Credentials edge = new Credentials(
                 trust,

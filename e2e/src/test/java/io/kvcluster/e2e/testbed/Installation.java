@@ -22,7 +22,10 @@ public record Installation(Path chart, String operatorImage, String nodeImage, L
                 Settings.chart(),
                 Settings.operatorImage(),
                 Settings.nodeImage(),
-                List.of("security.caRotationClientWait=" + Target.CA_ROTATION_CLIENT_WAIT.toSeconds() + "s"));
+                List.of(
+                        "security.caRotationClientWait=" + Target.CA_ROTATION_CLIENT_WAIT.toSeconds() + "s",
+                        // The scenarios that need authentication set it. helm-check covers the chart's default.
+                        "security.defaultClientAuth=Disabled"));
     }
 
     /** Returns this release with a further chart value. */

@@ -97,7 +97,7 @@ final class LocalTarget implements Target {
         return operator;
     }
 
-    /** Unlike {@code kv local}, the scenarios use the chart's default of peer TLS. */
+    /** Unlike {@code kv local}, the scenarios use the chart's default of peer TLS. Those that need clientAuth set it. */
     private static OperatorConfig operatorConfig() {
         OperatorConfig local = OperatorConfig.inProcess(StorageNodes.IMAGE);
         return new OperatorConfig(
@@ -114,7 +114,7 @@ final class LocalTarget implements Target {
                 local.nodeImagePullPolicy(),
                 new SecurityDefaults(
                         SecurityDefaults.STANDARD.peerTls(),
-                        SecurityDefaults.STANDARD.clientAuth(),
+                        SecurityDefaults.PLAINTEXT.clientAuth(),
                         CA_ROTATION_CLIENT_WAIT));
     }
 

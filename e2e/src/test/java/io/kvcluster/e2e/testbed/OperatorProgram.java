@@ -54,6 +54,8 @@ final class OperatorProgram implements AutoCloseable {
                         nodeImage,
                         "KV_LEADER_ELECTION",
                         "false",
+                        "KV_DEFAULT_CLIENT_AUTH",
+                        "Disabled",
                         "KV_CA_ROTATION_CLIENT_WAIT",
                         Target.CA_ROTATION_CLIENT_WAIT.toSeconds() + "s",
                         "KV_HTTP_ADDRESS",

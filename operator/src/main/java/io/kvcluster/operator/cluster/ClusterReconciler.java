@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -259,7 +260,12 @@ public final class ClusterReconciler implements Reconciler<KvCluster>, Cleaner<K
     }
 
     private EffectiveSpec effectiveSpec(KvCluster cluster, Context<KvCluster> context) {
-        return SpecRules.effectiveSpec(cluster, spec -> privileges.violations(spec, caches(context)));
+        return SpecRules.effectiveSpec(
+                cluster,
+                spec -> Stream.concat(
+                                privileges.violations(spec, caches(context)).stream(),
+                                security.violations(cluster, spec, caches(context)).stream())
+                        .toList());
     }
 
     private static ResourceReader caches(Context<KvCluster> context) {

@@ -247,7 +247,7 @@ final class NextRing {
 
     private static Defaults defaults(KvClusterSpec spec) {
         Defaults.Builder defaults = Defaults.newBuilder()
-                .setConsistency(spec.defaultConsistency().name().toLowerCase(Locale.ROOT))
+                .setConsistency(spec.defaultLevel().name().toLowerCase(Locale.ROOT))
                 .setConflictResolution(
                         switch (spec.conflictResolution()) {
                             case LAST_WRITER_WINS -> "LastWriterWins";

@@ -50,10 +50,12 @@ final class ObjectPlan {
                 ClientService.configure(
                         RedisPort.addTo(ClientService.desired(cluster, https), observation.spec()),
                         observation.spec().service(),
+                        Exposure.type(observation),
                         observation.security()),
                 budget(observation),
                 RedisPort.addTo(
-                        NodeNetworkPolicy.desired(cluster, podDefaults.operatorNamespace(), https),
+                        NodeNetworkPolicy.desired(
+                                cluster, observation.spec().networkPolicy(), podDefaults.operatorNamespace(), https),
                         observation.spec()))) {
             createOrUpdate(
                     cluster,

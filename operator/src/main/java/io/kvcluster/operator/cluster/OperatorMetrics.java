@@ -23,6 +23,7 @@ public final class OperatorMetrics {
     private final Gauge membersLive;
     private final Gauge underReplicated;
     private final Gauge stopped;
+    private final Gauge unsafeSettings;
     private final Gauge available;
     private final Gauge recoverable;
     private final Gauge linked;
@@ -68,6 +69,11 @@ public final class OperatorMetrics {
         stopped = Gauge.builder()
                 .name("kvcluster_operator_stopped")
                 .help("1 if spec.stopped is true, otherwise 0.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
+        unsafeSettings = Gauge.builder()
+                .name("kvcluster_operator_unsafe_settings")
+                .help("Number of entries in status.unsafeSettings.")
                 .labelNames("namespace", "cluster")
                 .register(registry);
         available = Gauge.builder()
@@ -139,6 +145,12 @@ public final class OperatorMetrics {
                 .labelValues(namespace, name)
                 .set(status.ring() == null ? 0 : status.ring().underReplicatedPartitions());
         stopped.labelValues(namespace, name).set(isStopped ? 1 : 0);
+        unsafeSettings
+                .labelValues(namespace, name)
+                .set(
+                        status.unsafeSettings() == null
+                                ? 0
+                                : status.unsafeSettings().size());
         available.labelValues(namespace, name).set(StatusCalculator.isAvailable(status) ? 1 : 0);
         publish(recoverable, cluster, status, "Recoverable");
         publish(linked, cluster, status, LinkState.CONDITION);
@@ -194,6 +206,7 @@ public final class OperatorMetrics {
                         membersLive,
                         underReplicated,
                         stopped,
+                        unsafeSettings,
                         available,
                         recoverable,
                         linked,

@@ -28,12 +28,13 @@ final class Planner {
     }
 
     Plan plan(Observation observation) {
-        if (observation.spec().paused()) {
-            return new Plan(List.of(), List.of(paused()), new MoveProgress.Unknown());
-        }
         List<Step> steps = new ArrayList<>();
-        List<Wait> waits = new ArrayList<>();
+        // Also while paused. Otherwise an invalid edit would end the pause, and bring back revoked access rules.
         recordSpec(observation, steps);
+        if (observation.spec().paused()) {
+            return new Plan(steps, List.of(paused()), new MoveProgress.Unknown());
+        }
+        List<Wait> waits = new ArrayList<>();
         Optional<Wait> quarantine = Pvcs.quarantined(observation);
         quarantine.ifPresent(waits::add);
         PodProblems.plan(observation, waits);
@@ -115,7 +116,7 @@ final class Planner {
         return new Wait(
                 Check.PAUSED,
                 "spec.paused",
-                "reconciliation is paused: the operator updates the status but changes nothing else",
+                "reconciliation is paused: the operator updates the status, certificates and access rules, but changes nothing else",
                 "set spec.paused to false");
     }
 }

@@ -66,6 +66,7 @@ final class PlanRequest {
                 now.security(),
                 now.resp(),
                 now.service(),
+                now.networkPolicy(),
                 now.commonMetadata(),
                 now.readOnly(),
                 now.paused(),

@@ -68,6 +68,7 @@ public final class HeldSettings {
                 spec.security(),
                 spec.resp(),
                 spec.service(),
+                spec.networkPolicy(),
                 spec.commonMetadata(),
                 spec.readOnly(),
                 spec.paused(),

@@ -5,8 +5,13 @@ import io.kvcluster.crd.Access;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Security;
 import io.kvcluster.crd.ServerCertificate;
+import io.kvcluster.operator.resources.Durations;
+import io.kvcluster.operator.resources.Names;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -31,17 +36,16 @@ final class SecuritySpecRules {
     }
 
     @SuppressWarnings("ConstantValue") // Required components are null in JSON that no API server has validated.
-    void check(KvClusterSpec spec) {
+    void check(String cluster, KvClusterSpec spec, @Nullable KvClusterSpec before) {
         if (spec.link() != null) {
             name("spec.link.credentialsSecret", spec.link().credentialsSecret(), "a Secret name");
         }
         Security security = spec.security();
-        if (security == null) {
-            return;
-        }
         rules.require(
-                security.access().isEmpty() || security.clientAuth() != null,
-                "spec.security.clientAuth must be set together with spec.security.access; use Required to enforce the rules, or Permissive to try them");
+                security.tokenOverlap() == null
+                        || SpecRules.isInRange(
+                                Durations.parse(security.tokenOverlap()), Duration.ofSeconds(1), Duration.ofHours(168)),
+                "spec.security.tokenOverlap is " + security.tokenOverlap() + " but must be from 1s to 168h");
         rules.require(
                 security.clientAuth() != Security.ClientAuth.REQUIRED
                         || security.peerTls() != Security.PeerTls.DISABLED,
@@ -63,11 +67,34 @@ final class SecuritySpecRules {
                 bytes <= MAX_ACCESS_BYTES,
                 "spec.security.access has " + bytes + " bytes as JSON but may have at most " + MAX_ACCESS_BYTES
                         + "; use fewer or shorter prefixes");
+        // As in the CRD, a list that already had a rule without a scope stays valid.
+        boolean needsScopes =
+                before == null || before.security().access().stream().noneMatch(Access::lacksScope);
+        Map<String, String> usersBySecret = new HashMap<>();
         for (int i = 0; i < access.size(); i++) {
             String rule = "rule " + (i + 1) + ": ";
             identity(rule, access.get(i));
+            secret(rule, cluster, access.get(i), usersBySecret);
             permissions(rule, access.get(i));
+            rules.require(!needsScopes || !access.get(i).lacksScope(), rule + Access.NEEDS_SCOPE);
         }
+    }
+
+    private void secret(String rule, String cluster, Access access, Map<String, String> usersBySecret) {
+        String secret = access.secret();
+        if (secret == null || access.user() == null) {
+            return;
+        }
+        String field = rule + "spec.security.access.secret";
+        name(field, secret, "a Secret name");
+        rules.require(
+                !List.of(Names.caSecret(cluster), Names.nodeSecret(cluster), Names.adminSecret(cluster))
+                        .contains(secret),
+                field + " is " + secret + " but that Secret is reserved for the operator");
+        String user = usersBySecret.computeIfAbsent(secret, _ -> access.user());
+        rules.require(
+                user.equals(access.user()),
+                field + " is " + secret + " but that Secret already holds the token of the user " + user);
     }
 
     private void identity(String rule, Access access) {
@@ -91,8 +118,8 @@ final class SecuritySpecRules {
                         + "spec.security.access.user cannot be admin, which is reserved for the user in the Secret NAME-admin");
         List<String> hashes = access.tokenSha256();
         rules.require(
-                (access.user() == null) == hashes.isEmpty(),
-                rule + "spec.security.access.tokenSha256 is required with user, and not allowed otherwise");
+                (hashes.isEmpty() ? 0 : 1) + (access.secret() == null ? 0 : 1) == (access.user() == null ? 0 : 1),
+                rule + Access.NEEDS_TOKEN);
         rules.require(
                 hashes.size() <= 2 && hashes.stream().allMatch(SHA_256.asMatchPredicate()),
                 rule
@@ -101,10 +128,10 @@ final class SecuritySpecRules {
 
     private void permissions(String rule, Access access) {
         rules.require(
-                !access.allow().isEmpty() && access.allow().size() <= 4,
-                rule + "spec.security.access.allow must list 1 to 4 of Read, Write, Replicate and Admin");
-        rules.require(access.prefix() == null, rule + Access.MISSPELLED_PREFIXES);
+                !access.allow().isEmpty() && access.allow().size() <= 5,
+                rule + "spec.security.access.allow must list 1 to 5 of Read, Write, Script, Replicate and Admin");
         List<String> prefixes = access.prefixes();
+        rules.require(prefixes.isEmpty() || !Boolean.TRUE.equals(access.allKeys()), rule + Access.TWO_SCOPES);
         rules.require(
                 prefixes.size() <= Access.MAX_PREFIXES,
                 rule + "spec.security.access.prefixes has " + prefixes.size() + " entries but may have at most "
@@ -116,7 +143,7 @@ final class SecuritySpecRules {
                 rule + "spec.security.access.prefixes must have 1 to " + Access.MAX_PREFIX_BYTES + " bytes each");
         rules.require(
                 prefixes.isEmpty()
-                        || Set.of(Access.Permission.READ, Access.Permission.WRITE)
+                        || Set.of(Access.Permission.READ, Access.Permission.WRITE, Access.Permission.SCRIPT)
                                 .containsAll(access.allow()),
                 rule
                         + "spec.security.access.prefixes cannot be combined with Admin or Replicate, which apply to all keys");

@@ -13,6 +13,7 @@ import io.kvcluster.crd.Link;
 import io.kvcluster.crd.Topology;
 import io.kvcluster.operator.resources.Durations;
 import io.kvcluster.operator.resources.Labels;
+import io.kvcluster.operator.resources.NodeNetworkPolicy;
 import io.kvcluster.operator.resources.NodeStatefulSet;
 import io.kvcluster.operator.resources.PodArchives;
 import io.kvcluster.operator.resources.ReplicationDelays;
@@ -54,7 +55,7 @@ public final class SpecRules {
     }
 
     /**
-     * @param refused returns the privilege violations of a spec. It is also applied to the last valid spec, because
+     * @param refused returns the errors of a spec that depend on the cluster's state. It is also applied to the last valid spec, because
      *     users can edit that annotation.
      */
     public static EffectiveSpec effectiveSpec(KvCluster cluster, Function<KvClusterSpec, List<String>> refused) {
@@ -109,7 +110,10 @@ public final class SpecRules {
         rules.timing(spec);
         new ArchiveRules(rules).check(spec);
         new LinkSpecRules(rules).check(spec);
-        new SecuritySpecRules(rules).check(spec);
+        new SecuritySpecRules(rules).check(name, spec, before);
+        if (spec.networkPolicy() != null) {
+            rules.problems.addAll(NodeNetworkPolicy.problems(spec.networkPolicy()));
+        }
         if (spec.service() != null) {
             new ServiceSpecRules(rules).check(spec.service(), before == null ? null : before.service());
         }
@@ -151,7 +155,8 @@ public final class SpecRules {
                 || (status.link() != null && status.link().role() == Link.Role.SECONDARY);
     }
 
-    private static Optional<KvClusterSpec> lastValid(KvCluster cluster) {
+    /** Returns the spec that the operator last recorded as valid. */
+    public static Optional<KvClusterSpec> lastValid(KvCluster cluster) {
         Map<String, String> annotations = cluster.getMetadata().getAnnotations();
         String json = annotations == null ? null : annotations.get(Labels.LAST_VALID_SPEC);
         if (json == null) {

@@ -36,23 +36,29 @@ public final class ClientService {
     /**
      * Applies spec.service to the client Service, once it has all its ports. A node port that the spec does not fix stays
      * unset, so that the API server keeps the one that it allocated.
+     *
+     * @param type replaces the type in the settings, which may be held
      */
-    public static Service configure(Service service, @Nullable ServiceSettings settings, SecuritySetup security) {
+    public static Service configure(
+            Service service, @Nullable ServiceSettings settings, ServiceSettings.Type type, SecuritySetup security) {
         if (settings == null) {
             return service;
         }
         service.getMetadata().getLabels().putAll(settings.labels());
         service.getMetadata().setAnnotations(new LinkedHashMap<>(settings.annotations()));
         ServiceSpec spec = service.getSpec();
-        spec.setType(settings.type().text());
-        spec.setLoadBalancerSourceRanges(settings.loadBalancerSourceRanges());
-        spec.setLoadBalancerClass(settings.loadBalancerClass());
-        if (settings.exposesCluster()) {
-            spec.setExternalTrafficPolicy(
-                    settings.externalTrafficPolicy() == ServiceSettings.TrafficPolicy.LOCAL ? "Local" : "Cluster");
-            // The port would serve no keys, but would show the metrics to callers without credentials.
-            spec.getPorts().removeIf(port -> security.requiresClientAuth() && port.getPort() == Ports.HTTP);
+        spec.setType(type.text());
+        if (type == ServiceSettings.Type.CLUSTER_IP) {
+            return service;
         }
+        if (type == ServiceSettings.Type.LOAD_BALANCER) {
+            spec.setLoadBalancerSourceRanges(settings.loadBalancerSourceRanges());
+            spec.setLoadBalancerClass(settings.loadBalancerClass());
+        }
+        spec.setExternalTrafficPolicy(
+                settings.externalTrafficPolicy() == ServiceSettings.TrafficPolicy.LOCAL ? "Local" : "Cluster");
+        // The port would show the metrics to callers without credentials.
+        spec.getPorts().removeIf(port -> security.requiresClientAuth() && port.getPort() == Ports.HTTP);
         if (settings.nodePorts() != null) {
             Map<String, Integer> fixed = settings.nodePorts().byName();
             spec.getPorts().forEach(port -> port.setNodePort(fixed.get(port.getName())));

@@ -80,6 +80,10 @@ public final class Names {
         return cluster + "-admin";
     }
 
+    public static String applicationSecret(String cluster) {
+        return cluster + "-app";
+    }
+
     public static String trustConfigMap(String cluster) {
         return cluster + "-trust";
     }

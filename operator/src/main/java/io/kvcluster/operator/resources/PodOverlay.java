@@ -188,7 +188,7 @@ final class PodOverlay {
         return -1;
     }
 
-    private static String wrongField(RuntimeException e) {
+    static String wrongField(RuntimeException e) {
         String path = Throwables.getCausalChain(e).stream()
                 .flatMap(cause -> cause instanceof JsonMappingException mapping ? Stream.of(mapping) : Stream.empty())
                 .limit(1)

@@ -14,12 +14,12 @@ public final class Ports {
     static final int LEADER_HTTP = 50080;
 
     /** Open only while clientAuth is Permissive or Required. */
-    static final int HTTPS = 8443;
+    public static final int HTTPS = 8443;
 
     static final int LEADER_HTTPS = 50443;
 
     /** Open only if spec.resp is set. */
-    static final int REDIS = 6379;
+    public static final int REDIS = 6379;
 
     private Ports() {}
 }

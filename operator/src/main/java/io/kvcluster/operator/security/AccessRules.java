@@ -1,8 +1,7 @@
 package io.kvcluster.operator.security;
 
 import io.kvcluster.crd.Access;
-import io.kvcluster.crd.KvClusterSpec;
-import io.kvcluster.crd.Security;
+import io.kvcluster.crd.SecurityState;
 import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.proto.security.Permission;
@@ -21,13 +20,10 @@ final class AccessRules {
         if (mode == ClientAuthMode.DISABLED) {
             return List.of();
         }
-        List<AccessRule> published = situation
-                .lastNode()
-                .map(secret -> secret.settings().getAccessList())
-                .orElse(List.of());
-        Stream<AccessRule> rules = situation.isFrozen() && situation.lastNode().isPresent()
-                ? published.stream().filter(rule -> !isAdmin(rule))
-                : toPublish(situation, published);
+        List<AccessRule> published = situation.publishedRules();
+        Stream<AccessRule> rules = situation.spec().isPresent()
+                ? toPublish(situation)
+                : published.stream().filter(rule -> !isAdmin(rule));
         // A failed read must not revoke the admin token. A deletion or another owner does.
         boolean unknown = situation
                 .admin()
@@ -41,43 +37,49 @@ final class AccessRules {
         return Stream.concat(admin, rules).toList();
     }
 
-    /** Returns whether the spec asks for another mode or other rules than the published ones. */
-    static boolean differFromSpec(Situation situation, SecuritySettings published) {
-        boolean otherMode = situation
-                .spec()
-                .map(KvClusterSpec::security)
-                .map(Security::clientAuth)
-                .filter(mode -> !mode.name().equals(published.getClientAuth().name()))
-                .isPresent();
-        return otherMode
-                || (published.getClientAuth() != ClientAuthMode.DISABLED
-                        && !published.getAccessList().stream()
-                                .filter(rule -> !isAdmin(rule))
-                                .toList()
-                                .equals(toPublish(situation, published.getAccessList())
-                                        .toList()));
-    }
-
     /** Returns the identities that have a rule without prefixes. */
     static List<String> withAllKeys(SecuritySettings settings) {
-        return identities(settings.getAccessList().stream().filter(rule -> rule.getPrefixesCount() == 0));
+        return identities(settings.getAccessList().stream()
+                .filter(rule ->
+                        rule.getPrefixesCount() == 0 && !rule.getAllowList().equals(List.of(Permission.SCRIPT))));
     }
 
-    static List<String> withDroppedPrefixes(Situation situation) {
-        return identities(DroppedPrefixes.rules(situation).stream().map(AccessRules::convert));
+    /** Returns the identities of the rules that are not published, because they name neither prefixes nor allKeys. */
+    static List<String> withheld(Situation situation) {
+        return identities(situation.rules().stream()
+                .filter(rule -> isWithheld(situation, rule))
+                .map(rule -> convert(rule).build()));
     }
 
-    /** A rule whose prefixes were dropped grants no new access. It stays if clients may already depend on it. */
-    private static Stream<AccessRule> toPublish(Situation situation, List<AccessRule> published) {
-        List<Access> dropped = DroppedPrefixes.rules(situation);
-        return Situation.rules(situation.spec()).stream()
-                .filter(rule -> !dropped.contains(rule) || isGranted(convert(rule), published))
-                .map(AccessRules::convert);
+    static boolean hadAllKeys(SecurityState state, String identity) {
+        return state.accessToAllKeys() != null && state.accessToAllKeys().contains(identity);
     }
 
-    private static boolean isGranted(AccessRule rule, List<AccessRule> published) {
-        return published.stream()
-                .anyMatch(old -> identity(old).equals(identity(rule))
+    private static Stream<AccessRule> toPublish(Situation situation) {
+        TokenSecrets secrets = new TokenSecrets(situation);
+        Stream<AccessRule> listed = situation.rules().stream()
+                .filter(rule -> !isWithheld(situation, rule))
+                .map(rule -> withTokens(rule, secrets, false));
+        return Stream.concat(secrets.applicationRule().map(rule -> withTokens(rule, secrets, true)).stream(), listed);
+    }
+
+    /**
+     * <b>Must</b>: a rule without a scope grants no new access, because its prefixes may be misspelled. It stays if the
+     * identity already has that access. If the volume was lost, only the status tells.
+     */
+    private static boolean isWithheld(Situation situation, Access access) {
+        if (!access.lacksScope()) {
+            return false;
+        }
+        AccessRule rule = convert(access).build();
+        if (situation.lastNode().isEmpty()) {
+            return situation
+                    .previousStatus()
+                    .filter(state -> hadAllKeys(state, identity(rule)))
+                    .isEmpty();
+        }
+        return situation.publishedRules().stream()
+                .noneMatch(old -> identity(old).equals(identity(rule))
                         && old.getPrefixesCount() == 0
                         && old.getAllowList().containsAll(rule.getAllowList()));
     }
@@ -105,13 +107,21 @@ final class AccessRules {
                 .build();
     }
 
-    private static AccessRule convert(Access access) {
+    private static AccessRule withTokens(Access access, TokenSecrets secrets, boolean generated) {
+        AccessRule.Builder rule = convert(access);
+        if (access.secret() != null) {
+            secrets.addTokens(rule, access.secret(), generated);
+        }
+        return rule.build();
+    }
+
+    private static AccessRule.Builder convert(Access access) {
         AccessRule.Builder rule =
                 AccessRule.newBuilder().addAllTokenSha256(access.tokenSha256()).addAllPrefixes(access.prefixes());
         Optional.ofNullable(access.serviceAccount()).ifPresent(rule::setServiceAccount);
         Optional.ofNullable(access.user()).ifPresent(rule::setUser);
         Optional.ofNullable(access.certificate()).ifPresent(rule::setCertificate);
         access.allow().forEach(permission -> rule.addAllow(Permission.valueOf(permission.name())));
-        return rule.build();
+        return rule;
     }
 }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterSecurity {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSecurity.class);
 
-    /** More than any plan needs. It ends a conflict with admission control that alters every write. */
+    /** More than any plan needs besides the Secrets of rules. It ends a conflict with admission control that alters every write. */
     private static final int MAX_WRITES = 16;
 
     private final SecurityController.Dependencies with;
@@ -45,12 +45,18 @@ final class ClusterSecurity {
         Situation situation = current.get();
         boolean inUse = situation.hasVolume() || situation.policy().wantsVolume();
         List<SecurityEvent> events = new ArrayList<>();
+        boolean stale = objects.isStale(cluster, now, blocked);
+        if (inUse && !stale && objects.areTokensStale(now)) {
+            objects.readTokens(cluster, new TokenSecrets(situation).names(), now);
+            situation = current.get();
+        }
         // No write relies on the cache, which may have missed a deletion.
         if (inUse
-                && (objects.isStale(cluster, now, blocked)
+                && (stale
                         || SecurityPlanner.next(situation, objects.failed()).isPresent()
                         || SecurityPlanner.hasRecordedRequest(situation))) {
             objects.read(cluster, spec, now);
+            objects.readTokens(cluster, new TokenSecrets(current.get()).names(), now);
             situation = write(current, events);
         }
         if (with.holdsLease().getAsBoolean()) {
@@ -69,7 +75,7 @@ final class ClusterSecurity {
 
     private Situation write(Supplier<Situation> current, List<SecurityEvent> events) {
         Situation situation = current.get();
-        for (int i = 0; i < MAX_WRITES; i++) {
+        for (int i = 0; i < MAX_WRITES + 2 * situation.tokens().size(); i++) {
             Optional<Write<?>> write = SecurityPlanner.next(situation, objects.failed());
             if (write.isEmpty() || !with.holdsLease().getAsBoolean()) {
                 break;
@@ -118,6 +124,7 @@ final class ClusterSecurity {
                 objects.slot(Part.NODE),
                 objects.slot(Part.ADMIN),
                 objects.slot(Part.TRUST),
+                objects.tokens(),
                 objects.lastNode(),
                 objects.references(),
                 needsKeys ? Optional.of(with.signingKeys().get()) : Optional.empty(),

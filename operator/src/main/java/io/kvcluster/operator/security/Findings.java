@@ -54,6 +54,7 @@ final class Findings {
                 .problems()
                 .forEach(problem ->
                         add("InvalidReference", problem + "; the nodes keep the last valid copy, if there is one"));
+        new TokenSecrets(situation).problems().forEach(problem -> add("InvalidReference", problem));
         situation
                 .signingKeys()
                 .flatMap(ServiceAccountKeys.Result::problem)
@@ -74,29 +75,28 @@ final class Findings {
                         "InvalidRenewalRequest",
                         "the annotation " + Security.RENEW_ANNOTATION + " is " + Ascii.truncate(value, 20, "...")
                                 + " but must be node or ca"));
-        if (situation.isFrozen() && situation.spec().isPresent() && hasUnappliedChange()) {
-            add(
-                    "Paused",
-                    "spec.security has changes that are not applied, including any revocation; set spec.paused to false");
+        if (situation.isFrozen() && hasUnappliedMode()) {
+            add("Paused", "the change of spec.security.clientAuth is not applied; set spec.paused to false");
         }
     }
 
-    private boolean hasUnappliedChange() {
-        return situation
+    private boolean hasUnappliedMode() {
+        Optional<String> published = situation
                 .lastNode()
-                .map(NodeSecret::settings)
-                .filter(settings -> AccessRules.differFromSpec(situation, settings))
+                .map(secret -> secret.settings().getClientAuth().name());
+        return situation
+                .spec()
+                .map(spec -> spec.security().clientAuth())
+                .filter(mode -> published.isPresent() && !mode.name().equals(published.get()))
                 .isPresent();
     }
 
     private void rules() {
-        List<String> identities = AccessRules.withDroppedPrefixes(situation);
-        if (!identities.isEmpty()) {
+        List<String> identities = AccessRules.withheld(situation);
+        if (!identities.isEmpty() && situation.policy().clientAuth() != Security.ClientAuth.DISABLED) {
             add(
                     "EmptyPrefixes",
-                    "the rule for " + names(identities)
-                            + " grants no new access, and its earlier prefixes no longer apply, because "
-                            + Access.EMPTY_PREFIXES);
+                    "the rule for " + names(identities) + " grants nothing, because " + Access.NEEDS_SCOPE);
         }
     }
 
@@ -165,9 +165,7 @@ final class Findings {
                 add(
                         "ClientAuthDisabled",
                         "any client can read and write all keys, in plaintext"
-                                + (Situation.rules(situation.spec()).isEmpty()
-                                        ? ""
-                                        : ", and spec.security.access is not enforced")
+                                + (situation.rules().isEmpty() ? "" : ", and spec.security.access is not enforced")
                                 + "; set spec.security.clientAuth to Required");
             case PERMISSIVE ->
                 add(

@@ -1,5 +1,6 @@
 package io.kvcluster.operator.security;
 
+import com.google.common.collect.Comparators;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +30,9 @@ final class ObjectCache {
     private final Map<Part<?>, Slot.Obstacle> failures = new HashMap<>();
     private References references = References.NONE;
     private Optional<NodeSecret> lastNode = Optional.empty();
+    private Set<String> tokenSecrets = Set.of();
     private Optional<Instant> readAt = Optional.empty();
+    private Instant tokensReadAt = Instant.EPOCH;
     private @Nullable Long generation;
 
     ObjectCache(ObjectStore store) {
@@ -45,7 +50,7 @@ final class ObjectCache {
                         .isEmpty();
     }
 
-    /** Reads all objects, and allows the failed writes again. */
+    /** Reads all objects except the tokens, and allows the failed writes again. */
     void read(KvCluster cluster, Optional<KvClusterSpec> spec, Instant now) {
         readAt = Optional.of(now);
         generation = cluster.getMetadata().getGeneration();
@@ -66,6 +71,41 @@ final class ObjectCache {
                         present -> References.read(store, cluster.getMetadata().getNamespace(), present, now))
                 .orElse(References.NONE);
         rememberNode();
+    }
+
+    /** Clients may load a changed token at any time, so it is read more often: each second one Secret on average. */
+    boolean areTokensStale(Instant now) {
+        Duration interval = Comparators.max(RETRY_INTERVAL, Duration.ofSeconds(tokenSecrets.size()));
+        return Duration.between(tokensReadAt, now).abs().compareTo(interval) >= 0;
+    }
+
+    /** Reads the Secrets that access rules name, and forgets all others. */
+    void readTokens(KvCluster cluster, Set<String> names, Instant now) {
+        tokensReadAt = now;
+        tokenSecrets.forEach(name -> {
+            slots.remove(Part.token(name));
+            failures.remove(Part.token(name));
+        });
+        tokenSecrets = Set.copyOf(names);
+        for (String name : names) {
+            Part<TokenFiles> part = Part.token(name);
+            try {
+                slots.put(part, part.read(store, cluster));
+            } catch (ObjectStore.Failure e) {
+                slots.put(part, Slot.blocked(e.text(), e.isRefusal()));
+            }
+        }
+    }
+
+    /** By the name of the Secret. A failed write is the obstacle of its slot. */
+    SortedMap<String, Slot<TokenFiles>> tokens() {
+        SortedMap<String, Slot<TokenFiles>> tokens = new TreeMap<>();
+        for (String name : tokenSecrets) {
+            Slot<TokenFiles> slot = slot(Part.token(name));
+            Slot.Obstacle failure = failures.get(Part.token(name));
+            tokens.put(name, failure == null ? slot : slot.with(failure));
+        }
+        return tokens;
     }
 
     /** Returns whether the write succeeded. A failed object is not written again before the next {@link #read}. */

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** The name and the encoding of one of the four objects that the operator maintains. */
+/** The name and the encoding of an object that the operator maintains. */
 record Part<T>(
         ObjectStore.Kind kind,
         UnaryOperator<String> name,
@@ -41,6 +41,26 @@ record Part<T>(
             NodeSecret::annotations);
     static final Part<Credentials> ADMIN = credentials(ObjectStore.Kind.SECRET, Names::adminSecret);
     static final Part<Credentials> TRUST = credentials(ObjectStore.Kind.CONFIG_MAP, Names::trustConfigMap);
+
+    private static final Part<TokenFiles> TOKEN = new Part<>(
+            ObjectStore.Kind.SECRET,
+            UnaryOperator.identity(),
+            item -> new TokenFiles(item.data()),
+            TokenFiles::files,
+            _ -> Map.of());
+
+    /** A name that the spec has chosen. Parts with the same one are equal. */
+    private record Chosen(String text) implements UnaryOperator<String> {
+        @Override
+        public String apply(String cluster) {
+            return text;
+        }
+    }
+
+    /** Returns the part for a Secret that an access rule names. */
+    static Part<TokenFiles> token(String secret) {
+        return new Part<>(TOKEN.kind, new Chosen(secret), TOKEN.parser, TOKEN.data, TOKEN.annotations);
+    }
 
     interface Parser<T> {
         T parse(ObjectStore.Item item) throws InvalidSecurityFileException;
@@ -64,7 +84,7 @@ record Part<T>(
         if (Owner.isOurs(cluster, object)) {
             return new Slot<>(Optional.of(item.metadata()), parse(item), Optional.empty());
         }
-        return Slot.blocked(
+        Slot.Obstacle otherOwner = new Slot.Obstacle(
                 Owner.isOrphaned(cluster, object)
                         ? item
                                 + " was left behind by an earlier KvCluster of this name; adopt it with kubectl annotate "
@@ -75,6 +95,8 @@ record Part<T>(
                                 + Owner.nameOf(object).orElse("another owner")
                                 + "; rename or delete it, or give the KvCluster a different name",
                 true);
+        return new Slot<>(
+                Optional.empty(), name instanceof Chosen ? parse(item) : Optional.empty(), Optional.of(otherOwner));
     }
 
     /** Creates the object, or updates the version that was read. Neither can overwrite an object of another owner. */

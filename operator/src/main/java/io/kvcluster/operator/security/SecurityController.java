@@ -7,6 +7,7 @@ import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.observation.ResourceReader;
 import io.kvcluster.operator.resources.ClusterKey;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,6 +65,13 @@ public final class SecurityController {
                                 : new Entry(uid, new ClusterSecurity(dependencies)))
                 .security()
                 .reconcile(cluster, spec, resources);
+    }
+
+    /** Returns a validation error for each omission in the spec that would leave data unprotected. */
+    public List<String> violations(KvCluster cluster, KvClusterSpec spec, ResourceReader resources) {
+        SecurityDefaults defaults = dependencies.defaults();
+        Policy policy = Policy.of(cluster, Optional.of(spec), Pods.of(resources, Map.of()), Optional.empty(), defaults);
+        return OpenAccess.violations(cluster, spec, policy, defaults);
     }
 
     public void forget(ClusterKey cluster) {

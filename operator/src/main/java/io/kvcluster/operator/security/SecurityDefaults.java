@@ -18,7 +18,7 @@ import java.util.function.Function;
 public record SecurityDefaults(
         Security.PeerTls peerTls, Security.ClientAuth clientAuth, Duration caRotationClientWait) {
     public static final SecurityDefaults STANDARD =
-            new SecurityDefaults(Security.PeerTls.AUTO, Security.ClientAuth.DISABLED, Duration.ofMinutes(10));
+            new SecurityDefaults(Security.PeerTls.AUTO, Security.ClientAuth.REQUIRED, Duration.ofMinutes(10));
 
     /** For local mode, where all traffic stays on the loopback interface. */
     public static final SecurityDefaults PLAINTEXT = new SecurityDefaults(

@@ -11,7 +11,6 @@ import io.kvcluster.security.Token;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -36,6 +35,7 @@ final class SecurityPlanner {
                 () -> onlyInMemory ? volume.get() : Optional.empty(),
                 () -> new CaPlan(situation).next(),
                 () -> admin(situation),
+                () -> tokens(situation),
                 volume,
                 () -> trust(situation),
                 () -> metadata(situation, Part.CA, situation.ca()),
@@ -78,7 +78,7 @@ final class SecurityPlanner {
                 Part.TRUST,
                 situation.trust());
         return situation.cluster().getMetadata().getDeletionTimestamp() == null
-                || Objects.requireNonNull(slots.get(part)).metadata().isPresent();
+                || slots.getOrDefault(part, Slot.missing()).metadata().isPresent();
     }
 
     /** Rewrites an object with the same content if its entries of spec.commonMetadata are outdated. */
@@ -119,31 +119,55 @@ final class SecurityPlanner {
                 .map(credentials -> new Write<>(Part.ADMIN, credentials, events));
     }
 
+    private static Optional<Write<TokenFiles>> tokens(Situation situation) {
+        Optional<Credentials> trust = clientTrust(situation);
+        if (situation.spec().isEmpty() || trust.isEmpty()) {
+            return Optional.empty();
+        }
+        BindingPlan plan = new BindingPlan(situation, situation.spec().get(), trust.get());
+        return situation.tokens().entrySet().stream()
+                .flatMap(secret -> plan
+                        .next(secret.getKey(), secret.getValue())
+                        .or(() -> metadata(situation, Part.token(secret.getKey()), secret.getValue()))
+                        .stream())
+                .findFirst();
+    }
+
+    private static Optional<Write<Credentials>> trust(Situation situation) {
+        return clientTrust(situation)
+                .filter(_ -> situation.node().content().isPresent())
+                .filter(situation.trust()::needsWrite)
+                .map(credentials -> new Write<>(Part.TRUST, credentials, List.of()));
+    }
+
     /**
      * The name of a user-provided certificate is published once every pod presents that certificate. Without its CA, the
      * fixed name stays, because a client could not verify the other.
      */
-    private static Optional<Write<Credentials>> trust(Situation situation) {
-        return situation.node().content().flatMap(secret -> {
-            boolean published = situation
-                    .trust()
-                    .content()
-                    .filter(old -> old.serverName().equals(secret.serverName()))
-                    .isPresent();
-            boolean ownName = !secret.serverCas().isEmpty()
-                    && !secret.change().interimName().equals(TlsNames.NODE)
-                    && (published || situation.pods().all(situation::isUpdated));
-            return clusterCas(situation)
-                    .map(cas -> new Credentials(
-                            Stream.concat(cas.stream(), secret.serverTrust())
-                                    .distinct()
-                                    .toList(),
-                            ownName ? secret.serverName() : TlsNames.NODE,
-                            Optional.empty(),
-                            Optional.empty()))
-                    .filter(situation.trust()::needsWrite)
-                    .map(credentials -> new Write<>(Part.TRUST, credentials, List.of()));
-        });
+    private static Optional<Credentials> clientTrust(Situation situation) {
+        Optional<NodeSecret> node = situation.lastNode();
+        String serverName = node.filter(secret -> hasOwnName(situation, secret))
+                .map(NodeSecret::serverName)
+                .orElse(TlsNames.NODE);
+        return clusterCas(situation)
+                .map(cas -> new Credentials(
+                        Stream.concat(cas.stream(), node.stream().flatMap(NodeSecret::serverTrust))
+                                .distinct()
+                                .toList(),
+                        serverName,
+                        Optional.empty(),
+                        Optional.empty()));
+    }
+
+    private static boolean hasOwnName(Situation situation, NodeSecret secret) {
+        boolean published = situation
+                .trust()
+                .content()
+                .filter(old -> old.serverName().equals(secret.serverName()))
+                .isPresent();
+        return !secret.serverCas().isEmpty()
+                && !secret.change().interimName().equals(TlsNames.NODE)
+                && (published || situation.pods().all(situation::isUpdated));
     }
 
     /** Includes the CAs of the published volume, in case that could not be updated. */

@@ -1,6 +1,8 @@
 package io.kvcluster.operator.security;
 
 import com.google.common.collect.Maps;
+import io.kvcluster.crd.Binding;
+import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.crd.SecurityState;
 import io.kvcluster.operator.observation.Check;
@@ -21,10 +23,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The security state of a cluster after a reconciliation.
  *
+ * @param binding names the application Secret
  * @param secured the status of the condition Secured
  * @param reason of the condition
  * @param message of the condition
@@ -35,6 +39,7 @@ import java.util.stream.Stream;
 public record SecurityResult(
         SecuritySetup setup,
         SecurityState state,
+        @Nullable Binding binding,
         boolean secured,
         String reason,
         String message,
@@ -62,13 +67,17 @@ public record SecurityResult(
                     .forEach(ca -> certificates.put("ca", ca));
         });
         Map<String, Instant> expiries = Map.copyOf(Maps.transformValues(certificates, Certificates::notAfter));
+        boolean plaintextTokens = volume.filter(present -> present.settings().getAllowPlaintextTokens())
+                .isPresent();
         return new SecurityResult(
                 setup,
                 state(situation, expiries),
+                binding(situation),
                 findings.isEmpty(),
                 findings.isEmpty() ? "Secured" : findings.getFirst().reason(),
                 findings.isEmpty()
-                        ? "nodes use mutual TLS, and clients need TLS, credentials and a permission"
+                        ? "nodes use mutual TLS, and clients need " + (plaintextTokens ? "" : "TLS, ")
+                                + "credentials and a permission"
                         : findings.stream().map(Findings.Finding::message).collect(Collectors.joining(". ")),
                 Stream.concat(
                                 waits(situation, obstacles, setup.delaysFirstPods(), canConnect).stream(),
@@ -120,6 +129,13 @@ public record SecurityResult(
                         "Secret/" + Names.nodeSecret(situation.key().name()),
                         effect,
                         obstacles.stream().map(Slot.Obstacle::message).collect(Collectors.joining(". "))));
+    }
+
+    private static @Nullable Binding binding(Situation situation) {
+        KvClusterStatus before = situation.cluster().getStatus();
+        return situation.lastNode().isEmpty() && before != null
+                ? before.binding()
+                : new TokenSecrets(situation).binding().map(Binding::new).orElse(null);
     }
 
     private static SecurityState state(Situation situation, Map<String, Instant> expiries) {

@@ -10,6 +10,7 @@ import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.CommonEntries;
+import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.security.Credentials;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -25,6 +27,7 @@ import java.util.stream.Collectors;
  * The input of all decisions in this package.
  *
  * @param spec the effective spec; empty if none was ever valid, or the cluster is being deleted
+ * @param tokens the Secrets that access rules name, by name
  * @param lastNode the content of the Secret NAME-node; if that was lost, the last content that this process saw
  * @param signingKeys present if a rule names a ServiceAccount
  * @param request the value of the annotation kvcluster.io/renew
@@ -38,6 +41,7 @@ record Situation(
         Slot<NodeSecret> node,
         Slot<Credentials> admin,
         Slot<Credentials> trust,
+        SortedMap<String, Slot<TokenFiles>> tokens,
         Optional<NodeSecret> lastNode,
         References references,
         Optional<ServiceAccountKeys.Result> signingKeys,
@@ -59,7 +63,15 @@ record Situation(
         return ClusterKey.of(cluster);
     }
 
-    /** Returns whether modes, stage and rules must stay as they are. Certificates are renewed regardless. */
+    List<Access> rules() {
+        return rules(spec);
+    }
+
+    List<AccessRule> publishedRules() {
+        return lastNode.map(secret -> secret.settings().getAccessList()).orElse(List.of());
+    }
+
+    /** Returns whether the modes and the stage must stay as they are. Certificates and rules are updated regardless. */
     boolean isFrozen() {
         return spec.map(KvClusterSpec::paused).orElse(true);
     }

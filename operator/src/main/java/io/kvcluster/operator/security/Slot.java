@@ -4,10 +4,10 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.Optional;
 
 /**
- * One of the four objects that the operator maintains, as last read or written.
+ * An object that the operator maintains, as last read or written.
  *
  * @param metadata present if the object exists and the cluster owns it
- * @param content empty unless the object exists, is owned and is valid
+ * @param content empty unless the object exists and is valid, and is owned or holds the token of a rule
  * @param obstacle why the object must not be written: it has another owner, or could not be read
  */
 record Slot<T>(Optional<ObjectMeta> metadata, Optional<T> content, Optional<Obstacle> obstacle) {
@@ -20,6 +20,15 @@ record Slot<T>(Optional<ObjectMeta> metadata, Optional<T> content, Optional<Obst
 
     static <T> Slot<T> blocked(String message, boolean permanent) {
         return new Slot<>(Optional.empty(), Optional.empty(), Optional.of(new Obstacle(message, permanent)));
+    }
+
+    /** Returns whether the content was read from an object of another owner. */
+    boolean isForeign() {
+        return content.isPresent() && metadata.isEmpty();
+    }
+
+    Slot<T> with(Obstacle added) {
+        return new Slot<>(metadata, content, Optional.of(added));
     }
 
     boolean isWritable() {

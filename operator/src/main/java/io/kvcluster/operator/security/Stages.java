@@ -1,6 +1,7 @@
 package io.kvcluster.operator.security;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.crd.SecurityState;
 import io.kvcluster.operator.nodeadmin.SecurityReport;
@@ -20,6 +21,11 @@ record Stages(PeerTlsStage toPublish, PeerTlsStage toRecord) {
     static final String ANNOTATION = "kvcluster.io/peer-tls-stage";
 
     static Stages of(Situation situation) {
+        if (situation.policy().clientAuth() == Security.ClientAuth.REQUIRED
+                && !situation.isFrozen()
+                && hasNeverServed(situation)) {
+            return at(PeerTlsStage.STRICT);
+        }
         if (situation.node().content().isEmpty()) {
             return at(situation.hasVolume() ? ofLostVolume(situation) : first(situation));
         }
@@ -39,6 +45,15 @@ record Stages(PeerTlsStage toPublish, PeerTlsStage toRecord) {
             return new Stages(recorded.compareTo(next) >= 0 ? next : current, next);
         }
         return at(current);
+    }
+
+    /** A node with a protected store starts only under Required, so it cannot take part in the earlier stages. */
+    private static boolean hasNeverServed(Situation situation) {
+        KvClusterStatus status = situation.cluster().getStatus();
+        return status != null
+                && status.ring() == null
+                && situation.pods().views().stream()
+                        .noneMatch(pod -> pod.isReady() || Pods.lastReport(pod).isPresent());
     }
 
     /** Returns the pods that keep the stage from advancing. */

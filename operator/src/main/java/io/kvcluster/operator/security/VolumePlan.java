@@ -1,6 +1,7 @@
 package io.kvcluster.operator.security;
 
 import com.google.common.primitives.Longs;
+import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Security;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.Names;
@@ -93,10 +94,7 @@ final class VolumePlan {
                 node,
                 trust,
                 server.map(References.Server::certificate),
-                copy(
-                                references.clientCas(),
-                                before.map(SecurityVolume::clientCas).filter(cas -> !cas.isEmpty()))
-                        .orElse(List.of()),
+                clientCas(),
                 copy(references.link(), before.flatMap(SecurityVolume::link))
                         .or(() -> references
                                 .link()
@@ -112,6 +110,18 @@ final class VolumePlan {
                 server.map(References.Server::name).orElse(""),
                 server.map(References.Server::cas).orElse(List.of()),
                 plan.change());
+    }
+
+    /** Like the rules, these follow the spec of a paused cluster, because their removal is a revocation. */
+    private List<X509Certificate> clientCas() {
+        List<X509Certificate> published = before.map(SecurityVolume::clientCas).orElse(List.of());
+        return situation.spec().isEmpty()
+                ? published
+                : situation
+                        .references()
+                        .clientCas()
+                        .map(copy -> copy.content().orElse(published))
+                        .orElse(List.of());
     }
 
     /** Makes the link fail until its Secret is valid. Without any credentials, the nodes would link in plaintext. */
@@ -136,11 +146,18 @@ final class VolumePlan {
                         wanted == ClientAuthMode.REQUIRED && stage != PeerTlsStage.STRICT
                                 ? ClientAuthMode.PERMISSIVE
                                 : wanted);
+        SecuritySettings published = before.map(SecurityVolume::settings).orElse(SecuritySettings.getDefaultInstance());
+        Optional<Security> security = situation.spec().map(KvClusterSpec::security);
         SecuritySettings.Builder settings = SecuritySettings.newBuilder()
-                .setRevision(
-                        before.map(volume -> volume.settings().getRevision()).orElse(0L))
+                .setRevision(published.getRevision())
                 .setPeerTls(stage)
                 .setClientAuth(mode)
+                .setAllowPlaintextTokens(
+                        security.map(Security::acceptsPlaintextTokens).orElse(published.getAllowPlaintextTokens()))
+                // The choice outlives the field, as the mode does.
+                .setExplicitlyOpen(mode != ClientAuthMode.REQUIRED
+                        && (published.getExplicitlyOpen()
+                                || security.filter(Security::admitsAnyone).isPresent()))
                 .addAllAccess(AccessRules.of(situation, mode));
         if (settings.getAccessList().stream().anyMatch(AccessRule::hasServiceAccount)) {
             situation

@@ -228,6 +228,15 @@ final class Conditions {
                             + "): reads at level eventual may miss acknowledged writes. Increase one of the quorums, or read at level quorum");
         });
         world.map(Observation::spec)
+                .filter(KvClusterSpec::ignoresDeclaredQuorums)
+                .ifPresent(spec -> {
+                    reasons.add("QuorumsUnused");
+                    messages.add(
+                            spec.ledByOne()
+                                    ? "spec.quorums.read is not used, because in SingleLeader mode one member serves each read. Remove it, and select the member with the consistency level"
+                                    : "spec.quorums applies only to requests that ask for level eventual, because spec.defaultConsistency selects another level. Remove one of the two fields");
+                });
+        world.map(Observation::spec)
                 .filter(spec -> spec.ledByOne() && spec.writeQuorum() == 1 && spec.replicas() > 1)
                 .ifPresent(_ -> {
                     reasons.add("SingleCopyWrites");

@@ -9,6 +9,7 @@ import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.crd.Operation;
 import io.kvcluster.crd.RestoreStatus;
 import io.kvcluster.crd.RingStatus;
+import io.kvcluster.crd.UnsafeSetting;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
@@ -97,6 +98,7 @@ public final class StatusCalculator {
         LinkSummary.Result link = LinkSummary.of(observation, waits, conditions, keeps);
         link.condition().ifPresent(all::add);
         all.add(conditions.secured(security));
+        List<UnsafeSetting> unsafe = UnsafeSettings.of(observation.spec(), security.setup());
         String versions = MemberStatuses.versions(observation);
         return new KvClusterStatus(
                 generation(observation.cluster()),
@@ -124,6 +126,8 @@ public final class StatusCalculator {
                 backups,
                 link.state().orElse(null),
                 security.state(),
+                security.binding(),
+                unsafe.isEmpty() ? null : unsafe,
                 members,
                 all,
                 blockers(before, waits, observation.now()),
@@ -157,6 +161,8 @@ public final class StatusCalculator {
                 before == null ? null : before.backup(),
                 null,
                 security.state(),
+                security.binding(),
+                null,
                 List.of(),
                 List.of(
                         conditions.ready(false, false, List.of(), available, degraded, progressing),

@@ -127,6 +127,8 @@ final class BackupFixture {
                 report.status(),
                 null,
                 null,
+                null,
+                null,
                 List.of(),
                 List.of(recoverable),
                 List.of(),

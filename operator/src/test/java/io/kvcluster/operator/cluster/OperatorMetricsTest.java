@@ -89,6 +89,7 @@ class OperatorMetricsTest {
         return new SecurityResult(
                 SecuritySetup.NONE,
                 Serialization.unmarshal("{}", SecurityState.class),
+                null,
                 false,
                 "",
                 "",

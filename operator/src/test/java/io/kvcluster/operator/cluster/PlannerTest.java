@@ -37,7 +37,7 @@ class PlannerTest {
     private static final String SPEC = "{replicas: 3}";
     private static final String ZONES = "{replicas: 3, topology: {zones: [a, b, c]}}";
     private static final String OTHER_DEFAULTS =
-            "{replicas: 3, defaultConsistency: Quorum, conflictResolution: Siblings}";
+            "{replicas: 3, defaultConsistency: All, conflictResolution: Siblings}";
     private static final String OTHER_ID = "99999999-2222-4333-8444-555555555555";
 
     /** @param world built on demand, because a mutation run creates the table again for each row */
@@ -297,19 +297,19 @@ class PlannerTest {
                                         "{replicas: 5, replicationFactor: 3, quorums: {read: 2, write: 2}}")
                                 .withSpec("{replicas: 5, replicationFactor: 5, quorums: {read: 2, write: 2}}")
                                 .rememberSpec()),
-                        List.of("AdvanceRing 2")),
+                        List.of("AdvanceRing 2 defaultConsistency quorum -> eventual")),
                 row(
                         "other quorums: the ring",
                         () -> allSupportMoves(FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, quorums: {read: 1, write: 3}}")
                                 .rememberSpec()),
-                        List.of("AdvanceRing 2")),
+                        List.of("AdvanceRing 2 defaultConsistency quorum -> eventual")),
                 row(
                         "another default level and another conflict policy make the next ring, and no pod restarts",
                         () -> FakeKubernetes.settled(SPEC)
                                 .withSpec(OTHER_DEFAULTS)
                                 .rememberSpec(),
-                        List.of("AdvanceRing 2 defaultConsistency eventual -> quorum,"
+                        List.of("AdvanceRing 2 defaultConsistency quorum -> all,"
                                 + " conflictResolution LastWriterWins -> Siblings")),
                 row(
                         "a resolver is named in the next ring",
@@ -323,7 +323,7 @@ class PlannerTest {
                                 .withSpec(OTHER_DEFAULTS)
                                 .rememberSpec()
                                 .dead("demo-2"),
-                        List.of("AdvanceRing 2 defaultConsistency eventual -> quorum,"
+                        List.of("AdvanceRing 2 defaultConsistency quorum -> all,"
                                 + " conflictResolution LastWriterWins -> Siblings")),
                 row(
                         "no next ring before each member that can be told has the present one",
@@ -348,7 +348,7 @@ class PlannerTest {
                                 .withSpec(
                                         "{replicas: 3, replicationFactor: 2, quorums: {read: 2, write: 2}, defaultConsistency: All}")
                                 .rememberSpec()),
-                        List.of("AdvanceRing 2 defaultConsistency eventual -> all")),
+                        List.of("AdvanceRing 2 defaultConsistency quorum -> all")),
                 row(
                         "a zone that gets no member is held",
                         () -> FakeKubernetes.settled("{replicas: 4, topology: {zones: [a, b, c]}}")
@@ -482,7 +482,7 @@ class PlannerTest {
         assertThat(member.address()).isEqualTo(member.name() + ".demo-nodes.ns.svc");
         assertThat(first.replicationFactor()).isEqualTo(3);
         assertThat(first.partitions()).isEqualTo(64);
-        assertThat(first.defaults().getConsistency()).isEqualTo("eventual");
+        assertThat(first.defaults().getConsistency()).isEqualTo("quorum");
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ServiceTest {
     private static final String BALANCED =
-            "{service: {type: LoadBalancer, annotations: {a: b}, labels: {c: d}, loadBalancerSourceRanges: [10.0.0.0/8], nodePorts: {grpc: 30051}}}";
+            "{security: {clientAuth: Disabled}, service: {type: LoadBalancer, annotations: {a: b}, labels: {c: d}, loadBalancerSourceRanges: [10.0.0.0/8], nodePorts: {grpc: 30051}}}";
 
     private final ClusterSimulator cluster = ClusterSimulator.settled("{}");
 
@@ -42,6 +42,30 @@ class ServiceTest {
     }
 
     @Test
+    void anOpenClusterIsExposedOnlyIfItsSpecSaysThatItIsOpen() {
+        cluster.applySpec("{service: {type: LoadBalancer, nodePorts: {grpc: 30051}}}")
+                .run();
+
+        assertThat(service("demo").getSpec().getType()).isEqualTo("ClusterIP");
+        assertThat(service("demo").getSpec().getPorts()).allMatch(port -> port.getNodePort() == null);
+        assertThat(cluster.status().conditions())
+                .anySatisfy(condition -> assertThat(condition.getMessage())
+                        .contains("its type stays ClusterIP", "set spec.security.clientAuth to Required"));
+    }
+
+    @Test
+    void anExposedClusterStaysExposedButNoFurther() {
+        cluster.applySpec("{security: {clientAuth: Disabled}, service: {type: NodePort}}")
+                .run();
+
+        cluster.applySpec("{service: {type: NodePort}}").run();
+        assertThat(service("demo").getSpec().getType()).isEqualTo("NodePort");
+
+        cluster.applySpec("{service: {type: LoadBalancer}}").run();
+        assertThat(service("demo").getSpec().getType()).isEqualTo("NodePort");
+    }
+
+    @Test
     void anAllocatedNodePortCausesNoWrite() {
         cluster.applySpec(BALANCED).run();
         service("demo").getSpec().getPorts().getLast().setNodePort(31234);
@@ -58,7 +82,8 @@ class ServiceTest {
         "ClusterIP,Required,false,true"
     })
     void warnsWithoutAuthenticationAndHidesTheMetricsWithIt(String type, String auth, boolean warns, boolean hasHttp) {
-        FakeKubernetes world = FakeKubernetes.justApplied("{service: {type: " + type + "}}")
+        FakeKubernetes world = FakeKubernetes.justApplied(
+                        "{security: {clientAuth: " + auth + "}, service: {type: " + type + "}}")
                 .security(new SecuritySetup(true, false, true, false, Map.of(SecuritySetup.CLIENT_AUTH, auth)));
 
         Plan plan = new Planner(PodSettings.of(FakeKubernetes.IMAGE)).plan(world.observe());

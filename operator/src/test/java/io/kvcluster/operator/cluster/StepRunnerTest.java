@@ -306,7 +306,7 @@ class StepRunnerTest {
 
     @Test
     void namesTheFieldOfARejectedNodePort() {
-        world.withSpec("{replicas: 3, service: {type: NodePort, nodePorts: {grpc: 80}}}")
+        world.withSpec("{security: {clientAuth: Disabled}, service: {type: NodePort, nodePorts: {grpc: 80}}}")
                 .rememberSpec();
         String rejection = "spec.ports[0].nodePort: Invalid value: 80: provided port is not in the valid range";
         server.expect()

@@ -174,6 +174,8 @@ final class ConsoleFixture implements AutoCloseable {
                         window,
                         s.link(),
                         null,
+                        null,
+                        null,
                         s.members(),
                         conditions,
                         s.blockedBy(),

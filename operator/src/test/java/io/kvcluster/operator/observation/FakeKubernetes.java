@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -231,7 +232,7 @@ public final class FakeKubernetes implements ResourceReader {
                         cluster.getSpec().replicationFactor(),
                         cluster.getSpec().readQuorum(),
                         cluster.getSpec().writeQuorum()))));
-        objects.add(ObjectDiff.withHash(NodeNetworkPolicy.desired(cluster, "", false)));
+        objects.add(ObjectDiff.withHash(NodeNetworkPolicy.desired(cluster, null, "", false)));
         if (ringMap == null) {
             ringMap = RingConfigMap.skeleton(cluster);
         }
@@ -575,7 +576,7 @@ public final class FakeKubernetes implements ResourceReader {
                         spec.writeQuorum(),
                         spec.partitions(),
                         Defaults.newBuilder()
-                                .setConsistency("eventual")
+                                .setConsistency(spec.defaultLevel().name().toLowerCase(Locale.ROOT))
                                 .setConflictResolution("LastWriterWins")
                                 .setDurability("Fsync")
                                 .build(),

@@ -34,8 +34,9 @@ class PlainObjectsTest {
 
     @Test
     void onlyClusterAndOperatorReachThePeersPort() {
-        var rules =
-                NodeNetworkPolicy.desired(CLUSTER, "kv-system", false).getSpec().getIngress();
+        var rules = NodeNetworkPolicy.desired(CLUSTER, null, "kv-system", false)
+                .getSpec()
+                .getIngress();
         assertThat(rules.getFirst().getFrom()).isEmpty();
         assertThat(rules.getFirst().getPorts())
                 .extracting(port -> port.getPort().getIntVal())

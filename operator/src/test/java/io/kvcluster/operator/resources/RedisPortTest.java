@@ -36,7 +36,7 @@ class RedisPortTest {
         assertThat(node(CLUSTER).getPorts().getLast())
                 .returns(port.getTargetPort().getStrVal(), ContainerPort::getName)
                 .returns(6379, ContainerPort::getContainerPort);
-        assertThat(RedisPort.addTo(NodeNetworkPolicy.desired(CLUSTER, "kv-system", false), CLUSTER.getSpec())
+        assertThat(RedisPort.addTo(NodeNetworkPolicy.desired(CLUSTER, null, "kv-system", false), CLUSTER.getSpec())
                         .getSpec()
                         .getIngress()
                         .getFirst()

@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.kvcluster.crd.Security;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.SpecRules;
+import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.proto.security.Permission;
-import io.kvcluster.proto.security.SecuritySettings;
 import io.kvcluster.security.Token;
 import java.time.Duration;
 import java.util.Collections;
@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClientAuthTest {
     private static final String HASH = "a".repeat(64);
     private static final String RULES = "access: [{user: importer, tokenSha256: [" + HASH
-            + "], allow: [Write], prefixes: [shop/]}, {serviceAccount: orders/api, allow: [Read]}]";
-    private static final String REQUIRED = "security: {clientAuth: Required, " + RULES + "}";
+            + "], allow: [Write], prefixes: [shop/]}, {serviceAccount: orders/api, allow: [Read], allKeys: true}]";
+    private static final String REQUIRED = "security: {clientAuth: Required, applicationSecret: false, " + RULES + "}";
     private static final SecurityDefaults PROTECTED =
             new SecurityDefaults(Security.PeerTls.REQUIRED, Security.ClientAuth.REQUIRED, Duration.ofMinutes(10));
 
@@ -155,30 +155,93 @@ class ClientAuthTest {
         assertThat(world.store.calls).endsWith("update demo-node", "patch demo-0", "patch demo-1", "patch demo-2");
     }
 
-    @Test
-    void aDroppedNullNeitherGrantsNorRevokesAccessToAllKeys() {
-        String spec = "security: {clientAuth: Required, access: [{certificate: old, allow: [Read]}%s]}";
-        SecuritySimulator world = SecuritySimulator.settled(spec.replace("%s", ""));
-        world.cluster.getMetadata().setAnnotations(Map.of("kubectl.kubernetes.io/last-applied-configuration", """
-                {"spec": {"security": {"access": [{"certificate": "old", "allow": ["Read"], "prefixes": null},
-                  {"certificate": "new", "allow": ["Read"], "prefixes": null}]}}}"""));
-        world.spec(spec.replace("%s", ", {certificate: new, allow: [Read]}")).settle();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRuleWithoutScopeNeitherGrantsNorRevokesAccessToAllKeys(boolean volumeIsLost) {
+        String spec = "security: {clientAuth: Required, applicationSecret: false, access: [%s]}";
+        SecuritySimulator world =
+                SecuritySimulator.settled(spec.formatted("{certificate: old, allow: [Read], allKeys: true}"));
+        if (volumeIsLost) {
+            world.delete("demo-node").restartOperator();
+        }
+        world.spec(spec.formatted("{certificate: old, allow: [Read]}, {certificate: new, allow: [Read]}"))
+                .settle();
 
         assertThat(world.result().reason()).isEqualTo("EmptyPrefixes");
+        assertThat(world.result().message()).contains("certificate:new", "allKeys");
         assertThat(world.result().state().accessToAllKeys()).containsExactly("certificate:old", "user:admin");
     }
 
     @Test
-    void aPausedClusterKeepsItsRulesAndSaysSo() {
+    void aPausedClusterAppliesARevocationButKeepsItsMode() {
         SecuritySimulator world = SecuritySimulator.settled(REQUIRED);
-        SecuritySettings before = world.settings();
         assertThat(world.spec("paused: true, " + REQUIRED).settle().result().secured())
                 .isTrue();
-        assertThat(world.spec("paused: true, security: {clientAuth: Disabled}")
-                        .settle()
-                        .settings())
-                .isEqualTo(before);
+
+        world.spec("paused: true, security: {clientAuth: Disabled}").settle();
+
+        assertThat(world.settings().getAccessList())
+                .extracting(AccessRule::getUser)
+                .containsExactly("admin");
+        assertThat(world.settings().getClientAuth()).isEqualTo(ClientAuthMode.REQUIRED);
+        assertThat(world.settings().getExplicitlyOpen()).isFalse();
         assertThat(world.result().reason()).isEqualTo("Paused");
+    }
+
+    @Test
+    void onlyAnExplicitModeLetsNodesOpenAProtectedStore() {
+        SecuritySimulator world = SecuritySimulator.settled("");
+        assertThat(world.settings().getExplicitlyOpen()).isFalse();
+
+        world.spec("security: {clientAuth: Disabled}").settle().spec("").settle();
+        assertThat(world.settings().getExplicitlyOpen()).isTrue();
+
+        assertThat(world.spec(REQUIRED).settle().settings().getExplicitlyOpen()).isFalse();
+    }
+
+    @Test
+    void nodesThatRefuseTheirProtectedStoresGetRequiredAtOnce() {
+        SecuritySimulator world = SecuritySimulator.ofEarlierRelease("security: {peerTls: Disabled}");
+        world.nodes.values().forEach(node -> {
+            node.up = false;
+            node.pod.getStatus().getConditions().clear();
+        });
+
+        world.settle().spec(REQUIRED).reconcile();
+
+        assertThat(world.settings().getClientAuth()).isEqualTo(ClientAuthMode.REQUIRED);
+    }
+
+    @Test
+    void rulesNeedAModeOnlyInAnOpenCluster() {
+        String rules = "security: {" + RULES + "}";
+        assertThat(SecuritySimulator.standard("").spec(rules).violations()).isEmpty();
+
+        SecuritySimulator open = SecuritySimulator.settled("");
+        open.defaults = SecurityDefaults.STANDARD;
+        assertThat(open.restartOperator().spec(rules).violations())
+                .singleElement()
+                .asString()
+                .contains("spec.security.clientAuth must be set");
+    }
+
+    @Test
+    void onlyANewPlaintextLinkNeedsConsent() {
+        String link = "security: {clientAuth: Disabled}, link: {role: Primary, address: 'west:50051'%s}";
+        SecuritySimulator world = SecuritySimulator.standard("security: {clientAuth: Disabled}");
+        assertThat(world.spec(link.formatted(", allowPlaintext: true")).violations())
+                .isEmpty();
+        assertThat(world.spec(link.formatted(", credentialsSecret: west")).violations())
+                .isEmpty();
+        assertThat(world.spec(link.formatted("")).violations())
+                .singleElement()
+                .asString()
+                .contains("spec.link.credentialsSecret", "allowPlaintext");
+
+        world.cluster
+                .getMetadata()
+                .setAnnotations(Map.of(Labels.LAST_VALID_SPEC, Serialization.asJson(world.cluster.getSpec())));
+        assertThat(world.violations()).isEmpty();
     }
 
     @Test

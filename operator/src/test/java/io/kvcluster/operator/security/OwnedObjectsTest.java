@@ -49,7 +49,7 @@ class OwnedObjectsTest {
 
         world.spec(security + ", commonMetadata: {labels: {team: pay}}").settle();
         assertThat(world.store.items.values())
-                .hasSize(4)
+                .hasSize(5)
                 .allMatch(item -> "pay".equals(item.metadata().getLabels().get("team")));
 
         world.spec(security).settle();
@@ -82,13 +82,15 @@ class OwnedObjectsTest {
     }
 
     @Test
-    void aSettledClusterCostsFourReadsAMinute() {
+    void aSettledClusterCostsFourReadsAMinuteAndThoseOfItsTokens() {
         SecuritySimulator world = SecuritySimulator.settled("security: {clientAuth: Required}");
         world.store.calls.clear();
         for (int second = 0; second < 60; second++) {
             world.after(Duration.ofSeconds(1)).reconcile();
         }
+        assertThat(world.store.calls).filteredOn("get demo-app"::equals).hasSize(12);
         assertThat(world.store.calls)
+                .filteredOn(call -> !call.equals("get demo-app"))
                 .containsExactly("get demo-ca", "get demo-node", "get demo-admin", "get demo-trust");
     }
 

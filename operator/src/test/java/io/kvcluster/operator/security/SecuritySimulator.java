@@ -88,7 +88,10 @@ final class SecuritySimulator implements ResourceReader {
     final Map<String, Node> nodes = new TreeMap<>();
     final List<SecurityEvent> events = new ArrayList<>();
     final List<PersistentVolumeClaim> claims = new ArrayList<>();
-    SecurityDefaults defaults = SecurityDefaults.STANDARD;
+    /** Most tests start from an open cluster. */
+    SecurityDefaults defaults = new SecurityDefaults(
+            Security.PeerTls.AUTO, Security.ClientAuth.DISABLED, SecurityDefaults.STANDARD.caRotationClientWait());
+
     ServiceAccountKeys.Result signingKeys = new ServiceAccountKeys.Result(
             Optional.of(new ServiceAccountKeys.Keys("https://issuer", "{}")), Optional.empty());
     Instant now = FakeKubernetes.NOW;
@@ -112,6 +115,17 @@ final class SecuritySimulator implements ResourceReader {
     /** @param fields of the spec besides replicas, in YAML flow style */
     static SecuritySimulator settled(String fields) {
         return new SecuritySimulator(fields).settle();
+    }
+
+    /** Returns a settled cluster of an operator with the chart's defaults. */
+    static SecuritySimulator standard(String fields) {
+        SecuritySimulator world = new SecuritySimulator(fields);
+        world.defaults = SecurityDefaults.STANDARD;
+        return world.restartOperator().settle();
+    }
+
+    List<String> violations() {
+        return controller.violations(cluster, cluster.getSpec(), this);
     }
 
     /** Returns a cluster that an operator without TLS support created. */

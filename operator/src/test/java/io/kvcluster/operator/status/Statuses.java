@@ -16,6 +16,7 @@ public final class Statuses {
     public static final SecurityResult SECURED = new SecurityResult(
             SecuritySetup.NONE,
             Serialization.unmarshal("{}", SecurityState.class),
+            null,
             true,
             "Secured",
             "all traffic is protected",

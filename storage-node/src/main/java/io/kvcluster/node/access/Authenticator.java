@@ -60,14 +60,15 @@ final class Authenticator implements AccessControl {
     public void authenticate(Evidence evidence, Consumer<Caller> done) {
         Policy current = policy;
         Credential credential = Credential.of(evidence);
-        String address = evidence.address();
-        if (current.isDisabled() || !(credential instanceof Credential.UnverifiedToken unverified)) {
-            done.accept(new CheckedCaller(this, credential, address, false));
+        if (current.isDisabled()
+                || !current.acceptsTransport(evidence.tls())
+                || !(credential instanceof Credential.UnverifiedToken unverified)) {
+            done.accept(new CheckedCaller(this, credential, evidence, false));
         } else if (!verifier.verify(
                 unverified.token(),
                 current.signingKeys(),
-                result -> done.accept(new CheckedCaller(this, result, address, false)))) {
-            done.accept(new CheckedCaller(this, credential, address, true));
+                result -> done.accept(new CheckedCaller(this, result, evidence, false)))) {
+            done.accept(new CheckedCaller(this, credential, evidence, true));
         }
     }
 

@@ -19,14 +19,16 @@ final class CheckedCaller extends Caller {
 
     private final Authenticator authenticator;
     private final String address;
+    private final boolean tls;
     private final boolean verifierWasFull;
     private volatile Credential credential;
     private volatile @Nullable Resolved resolved;
 
-    CheckedCaller(Authenticator authenticator, Credential credential, String address, boolean verifierWasFull) {
+    CheckedCaller(Authenticator authenticator, Credential credential, Evidence evidence, boolean verifierWasFull) {
         this.authenticator = authenticator;
         this.credential = credential;
-        this.address = address;
+        this.address = evidence.address();
+        this.tls = evidence.tls();
         this.verifierWasFull = verifierWasFull;
     }
 
@@ -160,7 +162,7 @@ final class CheckedCaller extends Caller {
         Resolved last = resolved;
         Credential current = credential;
         if (last == null || last.policy() != policy || last.credential() != current) {
-            last = new Resolved(policy, current, policy.resolve(current));
+            last = new Resolved(policy, current, policy.resolve(current, tls));
             resolved = last;
         }
         return last.principal();

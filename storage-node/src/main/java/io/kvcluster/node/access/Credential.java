@@ -12,8 +12,6 @@ import java.util.Locale;
 
 /** The proof of identity that a caller presented. {@link Policy} maps it to an identity under the current rules. */
 sealed interface Credential {
-    record Plaintext() implements Credential {}
-
     /** @param problem names the cause and the fix */
     record Invalid(String problem) implements Credential {}
 
@@ -33,11 +31,8 @@ sealed interface Credential {
     record SignedToken(JWK key, String issuer, String audience, String account, long expiresAtMillis)
             implements Credential {}
 
-    /** An Authorization header takes precedence over a certificate. Nothing sent in plaintext is accepted. */
+    /** An Authorization header takes precedence over a certificate. */
     static Credential of(Evidence evidence) {
-        if (!evidence.tls()) {
-            return new Plaintext();
-        }
         if (evidence.authorization() != null) {
             return ofHeader(evidence.authorization().strip());
         }

@@ -19,11 +19,12 @@ final class Policy {
             Reason.TLS_REQUIRED,
             "this cluster accepts only TLS (spec.security.clientAuth is Required); use HTTPS on port 8443, or gRPC with TLS on port 50051 (kv: --credentials DIR)");
     private static final Principal UNKNOWN_TOKEN = new Principal.Unknown(
-            "the token is unknown or was revoked; its SHA-256 must be in tokenSha256 of a rule in spec.security.access");
+            "the token is unknown or was revoked; it must be in the Secret NAME-app, or match the secret or tokenSha256 of a rule in spec.security.access");
     private static final Principal WITHDRAWN_KEY = new Principal.Unknown(
             "the ServiceAccount token's signing key or issuer is no longer trusted; use a new token");
 
     private final ClientAuthMode mode;
+    private final boolean allowsPlaintextTokens;
     private final Map<String, Grants> grantsByIdentity = new HashMap<>();
     private final Map<String, String> identitiesByTokenSha256 = new HashMap<>();
     private final SigningKeys signingKeys;
@@ -31,6 +32,7 @@ final class Policy {
 
     Policy(SecurityVolume volume, Clock clock) {
         mode = volume.settings().getClientAuth();
+        allowsPlaintextTokens = volume.settings().getAllowPlaintextTokens();
         volume.settings().getAccessList().forEach(this::add);
         signingKeys = new SigningKeys(volume.settings().getServiceAccounts());
         certificates = new ClientCertificates(volume, grantsByIdentity::get, clock);
@@ -62,9 +64,16 @@ final class Policy {
         return signingKeys;
     }
 
-    Principal resolve(Credential credential) {
+    /** Returns whether credentials count on such a connection. */
+    boolean acceptsTransport(boolean tls) {
+        return tls || allowsPlaintextTokens;
+    }
+
+    Principal resolve(Credential credential, boolean tls) {
+        if (!acceptsTransport(tls)) {
+            return PLAINTEXT;
+        }
         return switch (credential) {
-            case Credential.Plaintext _ -> PLAINTEXT;
             case Credential.Invalid invalid -> new Principal.Unknown(invalid.problem());
             case Credential.UnverifiedToken unverified -> new Principal.Unknown(unverified.problem());
             case Credential.ApiToken token -> {

@@ -113,6 +113,22 @@ class AccessControlTest {
     }
 
     @Test
+    void plaintextTokensCountOnlyWhileTheyAreAllowed() {
+        SecurityVolume strict = volume(ClientAuthMode.REQUIRED, USER);
+        security.adopt(strict.withSettings(
+                strict.settings().toBuilder().setAllowPlaintextTokens(true).build()));
+        Caller caller = authenticate(new Evidence(false, List.of(), "Bearer " + TOKEN.reveal(), "10.0.0.1"));
+        assertThat(read(caller, "shop/1")).isNull();
+        assertThat(read(caller, "hr/1").reason()).isEqualTo(Reason.FORBIDDEN);
+        assertThat(read(authenticate(new Evidence(false, List.of(), null, "10.0.0.1")), "shop/1")
+                        .reason())
+                .isEqualTo(Reason.UNAUTHENTICATED);
+
+        security.adopt(strict);
+        assertThat(read(caller, "shop/1").reason()).isEqualTo(Reason.TLS_REQUIRED);
+    }
+
+    @Test
     void aPrefixGrantsOnlyKeysThatStartWithIt() {
         Caller caller = bearer(TOKEN.reveal());
         assertThat(read(caller, "shop/")).isNull();

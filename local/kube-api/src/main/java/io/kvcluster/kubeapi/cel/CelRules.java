@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates the CEL rules of a schema against a value and, for transition rules, its previous value. */
@@ -30,7 +31,7 @@ public final class CelRules {
     /**
      * Returns an error for each violated rule.
      *
-     * @param old the previous value, or null on create, which skips rules that use {@code oldSelf}
+     * @param old the previous value, or null on create, which skips rules that need {@code oldSelf}
      */
     public static List<FieldError> check(JsonNode value, @Nullable JsonNode old, Schema schema) {
         CelRules rules = new CelRules();
@@ -113,7 +114,10 @@ public final class CelRules {
         }
         boolean hasOld = variables.containsKey("oldSelf");
         for (Schema.Rule rule : schema.rules()) {
-            if (hasOld || !CelPrograms.refersToOldSelf(rule.rule())) {
+            if (rule.optionalOldSelf()) {
+                Optional<Object> oldSelf = Optional.ofNullable(variables.get("oldSelf"));
+                evaluate(rule, Map.of("self", CelValues.of(value, schema), "oldSelf", oldSelf), schema, path);
+            } else if (hasOld || !CelPrograms.refersToOldSelf(rule.rule())) {
                 evaluate(rule, variables, schema, path);
             }
         }

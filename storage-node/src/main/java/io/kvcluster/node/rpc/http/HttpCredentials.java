@@ -49,7 +49,8 @@ record HttpCredentials(HttpConnection connection, HttpHeaders headers) {
             return !site.get().equals("same-origin") && !site.get().equals("none");
         }
         return Optional.ofNullable(headers.get(HttpHeaderNames.ORIGIN))
-                .filter(origin -> !origin.equalsIgnoreCase("https://" + headers.get(HttpHeaderNames.HOST)))
+                .filter(origin -> !origin.equalsIgnoreCase(
+                        (connection.isSecure() ? "https://" : "http://") + headers.get(HttpHeaderNames.HOST)))
                 .isPresent();
     }
 

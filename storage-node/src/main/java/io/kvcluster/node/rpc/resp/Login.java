@@ -61,7 +61,7 @@ final class Login {
 
     private static String text(Outcome.NotApplied denial) {
         return denial.reason() == Reason.TLS_REQUIRED
-                ? "NOAUTH TLS_REQUIRED: spec.security.clientAuth is Required, so the port accepts only TLS; use a rediss:// URL"
+                ? "NOAUTH TLS_REQUIRED: spec.security.clientAuth is Required, so the port accepts only TLS; use a rediss:// URL, or set spec.security.allowPlaintextTokens"
                 : Errors.text(denial);
     }
 
