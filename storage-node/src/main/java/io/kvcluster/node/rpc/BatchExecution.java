@@ -1,5 +1,10 @@
 package io.kvcluster.node.rpc;
 
+import io.kvcluster.node.command.Key;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.Limits;
@@ -13,7 +18,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 
 /**
- * Runs the independent operations of a batch, in no guaranteed order, with a limited number in flight.
+ * Runs the operations of a batch, with a limited number in flight. Those on one key run one after another, in order.
  *
  * <p>Outcomes arrive on any thread, possibly before {@code handle} returns. To avoid recursion, further operations are
  * started in a loop that one thread runs at a time. Reads share the size limit that applies to the writes of a batch;
@@ -35,8 +40,10 @@ public final class BatchExecution {
     private final AtomicLong readBytes = new AtomicLong();
     /** Unused permits to start an operation. The thread that raises the count from 0 runs the start loop. */
     private final AtomicInteger permits = new AtomicInteger();
-    /** Written only by the thread that runs the start loop. */
-    private int nextIndex;
+    /** For each command, the index of the next one on its key, or 0. */
+    private final int[] successors;
+    /** The commands that wait for no other. */
+    private final Queue<Integer> startable = new ConcurrentLinkedQueue<>();
 
     private BatchExecution(
             CommandHandler handler, List<Command> commands, MemoryLease memory, Consumer<List<Outcome>> done) {
@@ -46,6 +53,16 @@ public final class BatchExecution {
         this.memory = memory;
         this.outcomes = new AtomicReferenceArray<>(commands.size());
         this.remaining = new AtomicInteger(commands.size());
+        this.successors = new int[commands.size()];
+        Map<Key, Integer> latest = HashMap.newHashMap(commands.size());
+        for (int i = 0; i < commands.size(); i++) {
+            Integer before = latest.put(commands.get(i).key(), i);
+            if (before == null) {
+                startable.add(i);
+            } else {
+                successors[before] = i;
+            }
+        }
     }
 
     /**
@@ -67,8 +84,8 @@ public final class BatchExecution {
         int claimed;
         do {
             claimed = permits.get();
-            for (int i = 0; i < claimed && nextIndex < commands.size(); i++) {
-                int index = nextIndex++;
+            for (int i = 0; i < claimed && !startable.isEmpty(); i++) {
+                int index = startable.remove();
                 start(index, commands.get(index));
             }
         } while (permits.addAndGet(-claimed) != 0);
@@ -98,7 +115,19 @@ public final class BatchExecution {
 
     private void onCompleted(int index, Outcome outcome) {
         outcomes.set(index, outcome);
-        if (remaining.decrementAndGet() == 0) {
+        int completed = 1;
+        if (outcome instanceof Outcome.Unknown unknown) {
+            // The write may still be applied, and would then overwrite its successors.
+            Outcome skipped = new Outcome.NotApplied(
+                    unknown.reason(), false, "an earlier operation of this batch on the key has an unknown outcome");
+            for (int next = successors[index]; next != 0; next = successors[next]) {
+                outcomes.set(next, skipped);
+                completed++;
+            }
+        } else if (successors[index] != 0) {
+            startable.add(successors[index]);
+        }
+        if (remaining.addAndGet(-completed) == 0) {
             done.accept(orderedOutcomes());
         } else {
             addPermits(1);

@@ -40,6 +40,43 @@ class BatchExecutionTest {
     }
 
     @Test
+    void theOperationsOfOneKeyRunInOrder() {
+        List<Command> commands = gets(2);
+        commands.addAll(gets(1));
+        List<Runnable> answers = new ArrayList<>();
+        BatchExecution.start(
+                (command, done) -> answers.add(() -> done.accept(outcomeOf(command))),
+                commands,
+                TestMemory.account().newLease(),
+                result::set);
+        answers.get(1).run();
+        assertThat(answers).hasSize(2);
+
+        answers.get(0).run();
+        answers.get(2).run();
+        assertThat(versions()).containsExactly(0L, 1L, 0L);
+    }
+
+    @Test
+    void noOperationFollowsAnUnknownOutcomeOfItsKey() {
+        List<Command> commands = gets(2);
+        commands.addAll(gets(2));
+        commands.addAll(gets(1));
+        BatchExecution.start(
+                (command, done) -> done.accept(
+                        command.key().equals(Key.of("0"))
+                                ? new Outcome.Unknown(Reason.TIMEOUT, "timeout")
+                                : outcomeOf(command)),
+                commands,
+                TestMemory.account().newLease(),
+                result::set);
+
+        assertThat(result.get())
+                .extracting(outcome -> outcome.getClass().getSimpleName())
+                .containsExactly("Unknown", "Applied", "NotApplied", "Applied", "NotApplied");
+    }
+
+    @Test
     void atMostOneWindowOfCommandsIsInFlight() {
         Queue<Runnable> answers = new ArrayDeque<>();
         AtomicInteger started = new AtomicInteger();
