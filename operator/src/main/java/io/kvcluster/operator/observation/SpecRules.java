@@ -147,6 +147,13 @@ public final class SpecRules {
         return rules.problems;
     }
 
+    /** Returns whether spec.security is valid, whatever the rest of the spec is. */
+    public static boolean hasValidSecurity(String name, KvClusterSpec spec, KvClusterSpec before) {
+        SpecRules rules = new SpecRules();
+        new SecuritySpecRules(rules).check(name, spec, before);
+        return rules.problems.isEmpty();
+    }
+
     /** Whether the cluster has no ring yet, or is still a secondary because the removal of its link is unconfirmed. */
     private static boolean mayBeSecondary(KvCluster cluster) {
         KvClusterStatus status = cluster.getStatus();

@@ -21,7 +21,7 @@ final class AccessRules {
             return List.of();
         }
         List<AccessRule> published = situation.publishedRules();
-        Stream<AccessRule> rules = situation.spec().isPresent()
+        Stream<AccessRule> rules = situation.grants().isPresent()
                 ? toPublish(situation)
                 : published.stream().filter(rule -> !isAdmin(rule));
         // A failed read must not revoke the admin token. A deletion or another owner does.

@@ -110,14 +110,16 @@ final class ClusterSecurity {
     private Situation situation(KvCluster cluster, Optional<KvClusterSpec> spec, Pods pods, Instant now) {
         Policy policy = Policy.of(
                 cluster, spec.filter(present -> !present.paused()), pods, objects.lastNode(), with.defaults());
+        Optional<Security> grants = Situation.grants(cluster, spec, objects.lastNode());
         boolean needsKeys = policy.clientAuth() != Security.ClientAuth.DISABLED
-                && (Situation.rules(spec).stream().anyMatch(rule -> rule.serviceAccount() != null)
+                && (grants.stream().flatMap(security -> security.access().stream()).anyMatch(rule -> rule.serviceAccount() != null)
                         || objects.lastNode()
                                 .filter(secret -> secret.settings().hasServiceAccounts())
                                 .isPresent());
         return new Situation(
                 cluster,
                 spec,
+                grants,
                 policy,
                 pods,
                 objects.slot(Part.CA),

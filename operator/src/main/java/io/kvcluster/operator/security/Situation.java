@@ -1,5 +1,6 @@
 package io.kvcluster.operator.security;
 
+import io.kvcluster.operator.observation.SpecRules;
 import io.kvcluster.crd.Access;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
@@ -35,6 +36,7 @@ import java.util.stream.Collectors;
 record Situation(
         KvCluster cluster,
         Optional<KvClusterSpec> spec,
+        Optional<Security> grants,
         Policy policy,
         Pods pods,
         Slot<Authorities> ca,
@@ -55,8 +57,20 @@ record Situation(
                 .map(annotations -> annotations.get(Security.RENEW_ANNOTATION));
     }
 
-    static List<Access> rules(Optional<KvClusterSpec> spec) {
-        return spec.map(KvClusterSpec::security).map(Security::access).orElse(List.of());
+    /**
+     * Returns the settings that decide who has access. <b>Must</b>: an error elsewhere in the spec delays no revocation.
+     *
+     * @return empty if the published rules must stay, because the last valid spec could bring back a revoked one
+     */
+    static Optional<Security> grants(KvCluster cluster, Optional<KvClusterSpec> spec, Optional<NodeSecret> lastNode) {
+        KvClusterSpec applied = cluster.getSpec();
+        if (spec.isEmpty()) {
+            return Optional.empty();
+        }
+        return spec.get().equals(applied)
+                        || SpecRules.hasValidSecurity(cluster.getMetadata().getName(), applied, spec.get())
+                ? Optional.of(applied.security())
+                : spec.filter(_ -> lastNode.isEmpty()).map(KvClusterSpec::security);
     }
 
     ClusterKey key() {
@@ -64,7 +78,7 @@ record Situation(
     }
 
     List<Access> rules() {
-        return rules(spec);
+        return grants.map(Security::access).orElse(List.of());
     }
 
     List<AccessRule> publishedRules() {

@@ -54,8 +54,7 @@ final class TokenSecrets {
         boolean replaced = situation.rules().stream()
                 .anyMatch(rule -> application.equals(rule.secret()) || application.equals(rule.user()));
         return situation
-                .spec()
-                .map(KvClusterSpec::security)
+                .grants()
                 .filter(security ->
                         !replaced && Objects.requireNonNullElseGet(security.applicationSecret(), this::isDue))
                 .map(_ -> new Access(
@@ -137,8 +136,8 @@ final class TokenSecrets {
 
     private Duration overlap() {
         return situation
-                .spec()
-                .map(spec -> spec.security().tokenOverlap())
+                .grants()
+                .map(Security::tokenOverlap)
                 .flatMap(Durations::parse)
                 .orElse(DEFAULT_OVERLAP);
     }

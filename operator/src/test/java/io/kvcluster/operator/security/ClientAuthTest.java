@@ -189,6 +189,21 @@ class ClientAuthTest {
     }
 
     @Test
+    void anInvalidSpecDelaysNoRevocationAndUndoesNone() {
+        SecuritySimulator world = SecuritySimulator.settled(REQUIRED);
+        world.lastValid = Optional.of(world.cluster.getSpec());
+
+        world.spec("replicationFactor: 7, security: {access: [{certificate: edge, allow: [Admin]}]}")
+                .settle();
+        assertThat(world.result().state().accessToAllKeys()).containsExactly("certificate:edge", "user:admin");
+
+        world.spec("security: {access: [{user: a, secret: demo-ca, allow: [Admin]}]}")
+                .settle();
+        assertThat(world.result().state().accessToAllKeys()).containsExactly("certificate:edge", "user:admin");
+        assertThat(world.settings().getAccessCount()).isEqualTo(2);
+    }
+
+    @Test
     void onlyAnExplicitModeLetsNodesOpenAProtectedStore() {
         SecuritySimulator world = SecuritySimulator.settled("");
         assertThat(world.settings().getExplicitlyOpen()).isFalse();

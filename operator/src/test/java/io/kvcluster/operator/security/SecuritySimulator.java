@@ -100,6 +100,9 @@ final class SecuritySimulator implements ResourceReader {
     boolean specIsValid = true;
     boolean holdsLease = true;
 
+    /** If present, it is the effective spec. */
+    Optional<KvClusterSpec> lastValid = Optional.empty();
+
     private final Map<List<Object>, Boolean> verified = new HashMap<>();
     private final Map<Map<String, String>, SecurityVolume> parsed = new HashMap<>();
     private FakeNodeAdmin admin = new FakeNodeAdmin();
@@ -176,7 +179,7 @@ final class SecuritySimulator implements ResourceReader {
         SecurityResult latest;
         try {
             latest =
-                    controller.reconcile(cluster, Optional.of(cluster.getSpec()).filter(_ -> specIsValid), this);
+                    controller.reconcile(cluster, Optional.of(lastValid.orElse(cluster.getSpec())).filter(_ -> specIsValid), this);
         } catch (FakeObjectStore.Killed _) {
             return restartOperator();
         }
