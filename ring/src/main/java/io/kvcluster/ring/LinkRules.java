@@ -21,7 +21,7 @@ final class LinkRules {
     static final long MIN_BYTES_PER_SECOND = 1 << 10;
     static final long MAX_BYTES_PER_SECOND = 1L << 40;
 
-    private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
+    static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern ADDRESS =
             Pattern.compile("([A-Za-z0-9][-.A-Za-z0-9_]{0,252}|\\[[0-9A-Fa-f:.]{2,45}]):([1-9][0-9]{0,4})");
     private static final int MAX_PORT = 65_535;
@@ -51,6 +51,12 @@ final class LinkRules {
                 "must be from 1Ki to 1Ti");
         checkPrefixes(link.getMultiWriterPrefixesList(), rules);
         checkSuffixes(table, rules);
+        rules.require(
+                !view.isDraining() || table.getReadOnly(),
+                "link.drainingFor",
+                Long.toUnsignedString(link.getDrainingFor()),
+                "requires readOnly");
+        rules.require(!link.getDrained() || view.isDraining(), "link.drained", true, "requires link.drainingFor");
         if (view.imports()) {
             checkImporter(table, rules);
         }

@@ -18,6 +18,7 @@ import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.Recovery;
 import io.kvcluster.proto.ring.ReplicationDelay;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.proto.ring.SiblingCheck;
 import java.util.List;
 
 /**
@@ -64,6 +65,9 @@ public final class RingJson {
             writeLink(out, table.getLink());
         }
         out.append(table.getReadOnly() ? "\"readOnly\": true,\n" : "");
+        if (table.hasSiblingCheck()) {
+            writeSiblingCheck(out, table.getSiblingCheck());
+        }
         out.append("\"members\": [");
         for (int i = 0; i < table.getMembersCount(); i++) {
             out.append(i == 0 ? "\n" : ",\n");
@@ -162,7 +166,20 @@ public final class RingJson {
         field(out, "bytesPerSecond", link.getBytesPerSecond());
         out.append(link.getSynchronous() ? ", \"synchronous\": true" : "");
         out.append(link.getDataLost() ? ", \"dataLost\": true" : "");
+        if (link.getDrainRequest() != 0) {
+            field(out.append(", "), "drainRequest", link.getDrainRequest());
+        }
+        if (link.getDrainingFor() != 0) {
+            field(out.append(", "), "drainingFor", link.getDrainingFor());
+        }
+        out.append(link.getDrained() ? ", \"drained\": true" : "");
         out.append(link.getPaused() ? ", \"paused\": true},\n" : "},\n");
+    }
+
+    private static void writeSiblingCheck(StringBuilder out, SiblingCheck check) {
+        field(out.append("\"siblingCheck\": {"), "id", check.getId());
+        out.append(check.getPausing() ? ", \"pausing\": true, " : ", ");
+        field(out, "lastPauseMillis", check.getLastPauseMillis()).append("},\n");
     }
 
     private static void writeDelay(StringBuilder out, ReplicationDelay delay) {

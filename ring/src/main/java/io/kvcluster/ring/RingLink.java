@@ -55,6 +55,11 @@ public final class RingLink {
         return isPrimary() && table.getDataLost();
     }
 
+    /** Whether this cluster is read-only because the other one has asked it to drain (ADR 60). */
+    public boolean isDraining() {
+        return table.getDrainingFor() != 0;
+    }
+
     /** Whether the ring accepts records that were sent over the link with this ID. */
     public boolean accepts(String linkId) {
         return isBound() && !table.getPaused() && linkId.equals(id()) && !isDiverged();

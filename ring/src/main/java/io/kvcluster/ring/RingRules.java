@@ -13,6 +13,7 @@ import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.Recovery;
 import io.kvcluster.proto.ring.ReplicationDelay;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.proto.ring.SiblingCheck;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,10 +71,24 @@ final class RingRules {
             rules.rejectUnknownFields("link", table.getLink());
             LinkRules.check(table, rules::require);
         }
+        if (table.hasSiblingCheck()) {
+            rules.checkSiblingCheck();
+        }
         if (rules.problems.isEmpty()) {
             rules.checkCanonicalForm();
         }
         return rules.problems;
+    }
+
+    private void checkSiblingCheck() {
+        SiblingCheck check = table.getSiblingCheck();
+        rejectUnknownFields("siblingCheck", check);
+        require(
+                LinkRules.ID.matcher(check.getId()).matches(),
+                "siblingCheck.id",
+                check.getId(),
+                "must be 16 lower-case hex digits");
+        require(!check.getPausing() || table.getReadOnly(), "siblingCheck.pausing", true, "requires readOnly");
     }
 
     private void checkHeader() {

@@ -293,6 +293,7 @@ final class Node {
                         core.moves(),
                         core.backups(),
                         core.links(),
+                        core.siblings(),
                         () -> security.status(transport),
                         () -> resp.map(RespServer::recentRefusals).orElse(List.of())));
         transport.start(

@@ -52,6 +52,7 @@ import io.kvcluster.node.repair.RaftProgress;
 import io.kvcluster.node.repair.RepairConfig;
 import io.kvcluster.node.repair.RepairContext;
 import io.kvcluster.node.repair.RepairEvents;
+import io.kvcluster.node.repair.SiblingCensus;
 import io.kvcluster.node.replica.EpochGate;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReplicaEvents;
@@ -189,6 +190,7 @@ public final class NodeCore {
     private final Watches watches;
     private final Backups backups;
     private final Links links;
+    private final SiblingCensus siblings;
     private final Lookups lookups;
     private final StoreHistory history;
     private final HistoryStart historyStart;
@@ -241,6 +243,12 @@ public final class NodeCore {
         links = new Links(linkServices(unlessExcluded, world.remote(), checkpoints));
         coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
         watches = newWatches(unlessExcluded);
+        siblings = new SiblingCensus(
+                unlessExcluded,
+                replicas.stream().map(PartitionReplica::feed).toList(),
+                repair,
+                this::countWrites,
+                this::nowMillis);
         backups = new Backups(backupServices(unlessExcluded), world.backup(), world.restore(), repair::hold);
         clients = new RingGate(
                 settings.name(),
@@ -542,6 +550,8 @@ public final class NodeCore {
         groups.start();
         links.start(watches.recordFeeds(), this::countWrites);
         keeper.listen(ringLoop, _ -> links.ringAdopted());
+        keeper.listen(ringLoop, _ -> siblings.ringAdopted());
+        siblings.ringAdopted();
     }
 
     /**
@@ -577,6 +587,10 @@ public final class NodeCore {
 
     public Links links() {
         return links;
+    }
+
+    public SiblingCensus siblings() {
+        return siblings;
     }
 
     public Lookups lookups() {

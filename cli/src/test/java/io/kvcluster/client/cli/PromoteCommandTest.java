@@ -42,7 +42,7 @@ class PromoteCommandTest {
                         "Disconnected: no response",
                         "at least 30s and less than 60s",
                         "cannot be undone",
-                        "--confirm=" + ID);
+                        "--confirm=" + ID + " --lose-undelivered-writes");
         assertThat(api.run("promote", "-o", "json")
                         .json()
                         .at("/link/lagSeconds")
@@ -53,7 +53,7 @@ class PromoteCommandTest {
 
     @Test
     void removesAndConfirmsInOneEditThenWaitsForTheNodes() throws IOException {
-        linked("Secondary", "");
+        connectedSecondary();
         api.scriptAfterPatch(unlinked(4, "True"), "unavailable", unlinked(5, "False"), unlinked(5, "True"));
 
         Kv promote = api.run("promote", "--confirm", "west");
@@ -72,7 +72,7 @@ class PromoteCommandTest {
 
     @Test
     void canBeRepeatedDuringAndAfterThePromotion() throws IOException {
-        linked("Secondary", "");
+        connectedSecondary();
         Kv interrupted = api.run("promote", "--confirm=" + ID, "--limit=1ms");
         assertThat(interrupted.code()).isEqualTo(1);
         assertThat(interrupted.err()).contains("continues in the background", "waiting for the operator");
@@ -129,6 +129,56 @@ class PromoteCommandTest {
         assertThat(api.run("promote").out())
                 .contains("may have lost data")
                 .doesNotContain("synchronous writes are not");
+    }
+
+    @Test
+    void aFailoverNeedsItsOwnOptionWhichALaterAttemptDoesNotInherit() throws IOException {
+        linked("Secondary", "");
+        assertRefused("Its asynchronous writes that have not arrived are lost", "promote", "--confirm");
+
+        Kv failover = api.run("promote", "--confirm", "--lose-undelivered-writes", "--no-wait");
+
+        assertThat(failover.code()).as(failover.err()).isZero();
+        assertThat(acceptedLoss()).isEqualTo("undelivered-writes:" + ID);
+
+        api.put(KEY, api.get(KEY).toString().replace("Disconnected", "InSync"));
+
+        assertThat(api.run("promote", "--confirm", "--no-wait").out()).contains("no acknowledged write is lost");
+        assertThat(acceptedLoss()).isEmpty();
+    }
+
+    @Test
+    void unlinkNeedsTheOptionOnlyForMultiWriterKeys() throws IOException {
+        linked("Primary", "");
+        api.put(
+                KEY,
+                api.get(KEY).toString().replace("\"lagSeconds\":30", "remoteClusterId: c, multiWriterPrefixes: [a]"));
+
+        assertRefused("multi-writer writes that have not arrived are lost", "unlink", "--confirm");
+    }
+
+    @Test
+    void stopsWaitingIfTheOperatorCannotDrain() throws IOException {
+        connectedSecondary();
+        api.scriptAfterPatch(
+                "{observedGeneration: 9, link: {id: a}, blockedBy: [{check: LossNotConfirmed, object: spec.link, message: the cause, remedy: fix it}]}");
+
+        Kv held = api.run("promote", "--confirm", "--limit=1m");
+
+        assertThat(held.code()).isEqualTo(1);
+        assertThat(held.err()).contains("is held", "the cause", "--lose-undelivered-writes");
+    }
+
+    private String acceptedLoss() {
+        return api.get(KEY)
+                .at("/metadata/annotations")
+                .path("kvcluster.io/accept-loss")
+                .asText();
+    }
+
+    private void connectedSecondary() throws IOException {
+        linked("Secondary", "");
+        api.put(KEY, api.get(KEY).toString().replace("Disconnected", "InSync"));
     }
 
     private void assertRefused(String message, String... arguments) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvcluster.client.Level;
+import io.kvcluster.crd.Blocker;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
@@ -16,6 +17,7 @@ import io.kvcluster.e2e.traffic.TrafficReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +59,8 @@ final class DefaultsChangeE2E {
 
             traffic.awaitMore(100, target.patience());
             cluster.patchSpec("{\"defaultConsistency\": \"All\", \"conflictResolution\": \"LastWriterWins\"}");
-            awaitEpoch(3);
+            acceptTheLossOfSiblings();
+            awaitEpoch(5);
             assertThat(defaultLevelOnEachNode()).containsOnly("all");
             assertThat(siblingsAfterConcurrentWrites("after")).isEqualTo(1);
             assertThat(siblingsOf("siblings"))
@@ -66,7 +69,7 @@ final class DefaultsChangeE2E {
 
             traffic.awaitMore(100, target.patience());
             cluster.patchSpec("{\"defaultConsistency\": \"Strong\"}");
-            awaitEpoch(4);
+            awaitEpoch(6);
             assertThat(defaultLevelOnEachNode()).containsOnly("strong");
 
             traffic.awaitMore(100, target.patience());
@@ -85,6 +88,21 @@ final class DefaultsChangeE2E {
         assertThat(cluster.incarnations()).isEqualTo(pods);
         cluster.awaitSettled();
         cluster.delete();
+    }
+
+    private void acceptTheLossOfSiblings() {
+        awaitEpoch(4);
+        cluster.awaitStatus("held by siblings", _ -> lossRemedy().isPresent());
+        assertThat(siblingsOf("siblings")).as("while the change is held").isEqualTo(2);
+        String remedy = lossRemedy().orElseThrow();
+        cluster.annotate("kvcluster.io/accept-loss", remedy.substring(remedy.lastIndexOf('=') + 1));
+    }
+
+    private Optional<String> lossRemedy() {
+        return cluster.blockers().stream()
+                .filter(blocker -> blocker.check().equals("LossNotConfirmed"))
+                .map(Blocker::remedy)
+                .findFirst();
     }
 
     private void awaitEpoch(long epoch) {

@@ -32,8 +32,8 @@ import java.util.Optional;
  * Plans the next ring. It is written only when every reachable member has the current ring and a majority of the
  * members has confirmed it.
  *
- * <p>Changes to the link and the read-only flag come first ({@link LinkPlan}). They need only the majority, so that no
- * single member can delay a promotion.
+ * <p>Changes to the link and the read-only flag come first ({@link LinkPlan}, {@link PolicyChange}). They need only the
+ * majority, so that no single member can delay a promotion, or the end of a pause.
  *
  * <p>Changes to defaults come next. They affect no partition, so requests from the previous epoch stay valid and no
  * pod restarts (ADR 11). Changes to members, replication factor and quorums follow ({@link RingMoves}).
@@ -50,8 +50,10 @@ final class NextRing {
                 .forEach(mark -> steps.add(new Step.UnmarkDrained(mark.claim(), mark.uid())));
         RingMoves.Decision moves = RingMoves.decide(observation, ring);
         waits.addAll(moves.waits());
-        Optional<Step> link =
-                LinkPlan.decide(observation, ring, waits).flatMap(action -> step(observation, action, waits));
+        Optional<LinkPlan.Action> policy = PolicyChange.decide(observation, ring, waits);
+        Optional<Step> link = LinkPlan.decide(observation, ring, waits)
+                .or(() -> policy)
+                .flatMap(action -> step(observation, action, waits));
         Optional<Step.AdvanceRing> next = Archives.isRestoring(ring)
                 ? nextWhileLoading(observation, ring, moves, steps, waits)
                 : next(observation, ring, moves, waits);

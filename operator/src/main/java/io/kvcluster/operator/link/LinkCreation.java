@@ -10,14 +10,13 @@ import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.LinkChange;
+import io.kvcluster.ring.change.RingChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Decides when a cluster without a link becomes a primary. */
 final class LinkCreation {
-    private static final int ID_DIGITS = 16;
-
     private LinkCreation() {}
 
     static Optional<LinkPlan.Action> decide(Observation observation, Ring ring, Link wanted, List<Wait> waits) {
@@ -28,8 +27,7 @@ final class LinkCreation {
             waits.add(obstacle.get());
             return Optional.empty();
         }
-        // The hash covers the random cluster ID and the epoch, so no other link has this ID.
-        String id = ring.hash().substring(0, ID_DIGITS);
+        String id = RingChange.uniqueId(ring);
         RingCheck next = LinkChange.create(ring, LinkPlan.desired(wanted), id);
         if (next instanceof RingCheck.Invalid invalid) {
             waits.add(refused(invalid.message(), "remove the cause, or remove spec.link"));
@@ -67,7 +65,7 @@ final class LinkCreation {
         if (ring.isLoading()) {
             return Optional.of("the restore is complete");
         }
-        if (HeldSettings.changesPolicy(observation.spec(), ring)) {
+        if (HeldSettings.changesPolicy(observation.requestedSpec(), ring)) {
             return Optional.of("spec.conflictResolution is applied");
         }
         if (wanted.multiWriterPrefixes().isEmpty()) {

@@ -26,7 +26,7 @@ final class LinkLosses {
                                 (ring.link().isRecopying()
                                                 ? "if the primary has an archive, restore its backup before-recovery-EPOCH, which kv backup --list names. Otherwise "
                                                 : "")
-                                        + "compare the clusters with kv verify --against, and save the keys that only one has with kv export. Then run kv promote on the secondary to keep its data; or run kv unlink on the primary to keep the primary's, and recreate the secondary"));
+                                        + "compare the clusters with kv verify --against, and save the keys that only one has with kv export. Then run kv promote --lose-undelivered-writes on the secondary to keep its data; or run kv unlink on the primary to keep the primary's, and recreate the secondary"));
     }
 
     static boolean isPromoted(Observation observation) {

@@ -72,8 +72,10 @@ public final class LinkPlan {
     }
 
     private Optional<Action> readOnly() {
-        boolean readOnly =
-                observation.spec().readOnly() || (ring.link().isPrimary() && LinkLosses.isPromoted(observation));
+        boolean readOnly = observation.spec().readOnly()
+                || (ring.link().isPrimary() && LinkLosses.isPromoted(observation))
+                || ring.link().isDraining()
+                || ring.table().getSiblingCheck().getPausing();
         if (readOnly == ring.isReadOnly()) {
             return Optional.empty();
         }
@@ -109,6 +111,10 @@ public final class LinkPlan {
                     new Write(step.next(), "bind link " + link.getId() + " to cluster " + link.getRemoteClusterId());
                 case FINISH_COPY -> new Write(step.next(), "the initial copy is complete");
                 case FINISH_RECOPY -> new Write(step.next(), "the secondary has the primary's data again");
+                case START_DRAIN ->
+                    new Write(step.next(), "refuse writes, because the other cluster is ending the link");
+                case FINISH_DRAIN -> new Write(step.next(), "the other cluster has every write");
+                case CANCEL_DRAIN -> new Write(step.next(), "the other cluster keeps the link");
                 case UPDATE ->
                     new Write(
                             step.next(),
@@ -137,6 +143,7 @@ public final class LinkPlan {
     private void addWaits() {
         LinkLosses.promoted(observation)
                 .or(() -> LinkLosses.diverged(observation, ring))
+                .or(() -> LinkDrain.served(ring))
                 .ifPresent(waits::add);
         LinkSupport.downgrade(observation, ring).ifPresent(waits::add);
         if (ring.link().isSecondary() && ring.isLoading()) {

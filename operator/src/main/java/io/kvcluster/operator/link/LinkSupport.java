@@ -5,7 +5,6 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.ReleaseSupport;
 import io.kvcluster.operator.observation.Wait;
-import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
 import java.util.Comparator;
 import java.util.Optional;
@@ -22,15 +21,18 @@ public final class LinkSupport {
         return ring.link().exists() || ring.isReadOnly();
     }
 
-    /** Returns a wait if a member may lack support. Replaced members are exempt, because they never write again. */
+    /** Returns a wait if a member may lack support. */
     static Optional<Wait> ofMembers(Observation observation, Ring ring, String field) {
-        return ring.members().stream()
-                .filter(member ->
-                        !isRequiredBy(ring) && member.getState() != MemberState.REPLACED && !member.getDiskGone())
-                .filter(member -> !ReleaseSupport.isSupportedBy(
-                        observation, member, report -> report.link().supported(), false))
-                .findFirst()
-                .map(member -> missing(field, member.getName()));
+        return ReleaseSupport.firstWithout(
+                        observation, ring, report -> report.link().supported())
+                .filter(_ -> !isRequiredBy(ring))
+                .map(member -> missing(field, member));
+    }
+
+    /** Returns the name of a member that may reject a ring with a drain request. */
+    static Optional<String> lacksDrainRequests(Observation observation, Ring ring) {
+        return ReleaseSupport.firstWithout(
+                observation, ring, report -> report.link().supportsDrainRequests());
     }
 
     /** Returns a wait if a pod of a new secondary lacks support. */

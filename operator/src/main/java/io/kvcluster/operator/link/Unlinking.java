@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the ring's link is removed, which promotes a secondary.
  *
  * <p><b>Must</b>: only an administrator's confirmation removes a bound link. Two clusters cannot tell a failure from a
- * network partition, and the removal cannot be undone.
+ * network partition, and the removal cannot be undone. {@link LinkDrain} then delays it until it loses no write.
  */
 final class Unlinking {
     private static final String REFUSED = "refused: the initial copy was not complete";
@@ -33,22 +33,33 @@ final class Unlinking {
     }
 
     Optional<LinkPlan.Action> decide(List<Wait> waits) {
-        return request().flatMap(request -> {
-            boolean confirmed = link.isBound() && link.id().equals(annotation());
-            if (ring.isLoading()) {
-                waits.add(stillLoading(request));
-                // Otherwise the confirmation would promote the cluster whenever the copy ends, while the primary
-                // serves.
-                return confirmed ? Optional.of(new LinkPlan.RefuseUnlink(link.id(), REFUSED)) : Optional.empty();
-            }
-            if (link.isBound() && !confirmed) {
-                waits.add(unconfirmed(request));
-                return Optional.empty();
-            }
-            return Optional.of(new LinkPlan.Write(
-                    LinkChange.remove(ring),
-                    "remove link " + link.id() + (link.isSecondary() ? ", which promotes this cluster" : "")));
-        });
+        LinkDrain drain = new LinkDrain(observation, ring);
+        Optional<String> request = request();
+        if (request.isEmpty()) {
+            return drain.withdraw();
+        }
+        boolean confirmed = link.isBound() && link.id().equals(annotation());
+        if (ring.isLoading()) {
+            waits.add(stillLoading(request.get()));
+            // Otherwise the confirmation would promote the cluster whenever the copy ends, while the primary serves.
+            return confirmed ? Optional.of(new LinkPlan.RefuseUnlink(link.id(), REFUSED)) : Optional.empty();
+        }
+        if (link.isBound() && !confirmed) {
+            waits.add(unconfirmed(request.get()));
+            return drain.withdraw();
+        }
+        if (drain.isComplete()) {
+            return remove("");
+        }
+        return drain.isAbandoned()
+                ? remove(", and accept the loss of the writes that have not arrived")
+                : drain.proceed(waits);
+    }
+
+    private Optional<LinkPlan.Action> remove(String loss) {
+        return Optional.of(new LinkPlan.Write(
+                LinkChange.remove(ring, observation.spec().readOnly()),
+                "remove link " + link.id() + (link.isSecondary() ? ", which promotes this cluster" : "") + loss));
     }
 
     /** Describes the change of the spec that requires the link's removal. A spec with role Secondary never does. */
@@ -79,7 +90,7 @@ final class Unlinking {
     private Wait unconfirmed(String request) {
         String other = annotation() == null ? "" : "; the annotation " + Link.UNLINK_ANNOTATION + " has another value";
         String effect = link.isSecondary()
-                ? "stop the primary or its clients, and promote this cluster"
+                ? "promote this cluster, which makes the primary read-only,"
                 : "end the link for good, after which the secondary must be promoted or recreated,";
         return new Wait(
                 Check.UNLINK_NOT_CONFIRMED,

@@ -1,6 +1,7 @@
 package io.kvcluster.operator.moves;
 
 import io.kvcluster.operator.observation.Check;
+import io.kvcluster.operator.observation.Confirmation;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
@@ -127,7 +128,7 @@ public final class RecoveryRequest {
             return;
         }
         String annotation = Labels.FORCE_RECOVERY + "="
-                + Confirmation.of(ring.epoch(), losses.lost()).text();
+                + Confirmation.Recovery.of(ring.epoch(), losses.lost()).text();
         waits.add(new Wait(
                 Check.RECOVERY_AVAILABLE,
                 annotation,
@@ -152,11 +153,11 @@ public final class RecoveryRequest {
                     "run " + command(observation) + " for the current state, or remove the annotation: " + removal());
             return new None();
         }
-        Optional<Confirmation> parsed = Confirmation.parse(value);
+        Optional<Confirmation.Recovery> parsed = Confirmation.Recovery.parse(value);
         if (parsed.isEmpty()) {
             return refuse(value, "it must be the ring epoch, optionally followed by a colon and the lost members");
         }
-        Confirmation confirmation = parsed.get();
+        Confirmation.Recovery confirmation = parsed.get();
         if (confirmation.epoch() > 0 && confirmation.epoch() < ring.recoveryEpoch()) {
             return new None(); // already applied, or superseded by a later recovery
         }
@@ -167,7 +168,7 @@ public final class RecoveryRequest {
     }
 
     /** An epoch alone excludes only members whose pods run with other stores. Unreachable members must be named. */
-    private Optional<String> mismatch(Confirmation confirmation) {
+    private Optional<String> mismatch(Confirmation.Recovery confirmation) {
         if (!losses.undecided().isEmpty()) {
             return Optional.empty();
         }
@@ -182,7 +183,7 @@ public final class RecoveryRequest {
                     : Optional.of("it does not name the unreachable members, whose volumes may be intact: "
                             + RecoveryText.names(losses.unreachable()));
         }
-        return confirmation.equals(Confirmation.of(ring.epoch(), losses.lost()))
+        return confirmation.equals(Confirmation.Recovery.of(ring.epoch(), losses.lost()))
                 ? Optional.empty()
                 : Optional.of("the lost members are: " + RecoveryText.names(losses.lost()));
     }

@@ -72,7 +72,11 @@ final class AdminMessages {
                 status.hasRestore() ? Optional.of(status.getRestore()) : Optional.empty(),
                 new LinkReport(
                         status.getProtocolMax() >= PeerProtocol.LINKS,
+                        status.getSupportsDrainRequests(),
                         status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()),
+                Optional.of(status.getSiblings())
+                        .filter(_ -> status.hasSiblings())
+                        .map(count -> new NodeReport.SiblingCount(count.getRingEpoch(), count.getKeysMap())),
                 new SecurityReport(status.getSecurity(), overTls),
                 status.getRefusedRedisCommandsList().stream()
                         .map(each -> new NodeReport.RefusedRedisCommand(each.getCommand(), each.getCause()))

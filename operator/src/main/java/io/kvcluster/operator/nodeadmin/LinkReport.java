@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param supported whether the node's release accepts a ring that has a link or is read-only
  * @param status empty unless the node's ring has a link
  */
-public record LinkReport(boolean supported, Optional<LinkStatus> status) {
+public record LinkReport(boolean supported, boolean supportsDrainRequests, Optional<LinkStatus> status) {
     private static final long HOUR = 3_600;
     private static final List<Long> LAG_STEPS = List.of(1_800L, 600L, 300L, 120L, 60L, 30L, 10L, 5L);
 
@@ -31,6 +31,7 @@ public record LinkReport(boolean supported, Optional<LinkStatus> status) {
     LinkReport withoutLoad() {
         return new LinkReport(
                 supported,
+                supportsDrainRequests,
                 status.map(exact -> exact.toBuilder()
                         .setSendLagMillis(1_000 * roundedSeconds(lagMillis(exact)))
                         .clearReceiveLagMillis()

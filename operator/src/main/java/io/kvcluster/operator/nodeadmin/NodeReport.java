@@ -31,6 +31,7 @@ import java.util.Set;
  * @param health the partitions that cannot serve; empty before the first ring and for releases that do not report it
  * @param archive the partitions that the node archives; empty without an archive, without a ring and during a restore
  * @param restore the node's share of a restore; empty until it has an assignment
+ * @param siblings empty for releases that cannot count them
  * @param refusedRedisCommands those of the last hour
  */
 public record NodeReport(
@@ -57,6 +58,7 @@ public record NodeReport(
         Optional<ArchiveStatus> archive,
         Optional<RestoreStatus> restore,
         LinkReport link,
+        Optional<SiblingCount> siblings,
         SecurityReport security,
         List<RefusedRedisCommand> refusedRedisCommands) {
     public NodeReport {
@@ -66,6 +68,18 @@ public record NodeReport(
 
     /** @param cause a field of {@code spec.resp}, "limit" or "unsupported" */
     public record RefusedRedisCommand(String command, String cause) {}
+
+    /**
+     * The keys that would lose a value under LastWriterWins.
+     *
+     * @param ringEpoch the ring under which they were counted; 0 before the first count
+     * @param keys by partition
+     */
+    public record SiblingCount(long ringEpoch, Map<Integer, Long> keys) {
+        public SiblingCount {
+            keys = Map.copyOf(keys);
+        }
+    }
 
     /** Returns whether the store is open. The store-related fields are meaningless until then. */
     public boolean hasStore() {
@@ -265,6 +279,7 @@ public record NodeReport(
                 archive.map(NodeReport::withoutDetails),
                 restore.map(NodeReport::withoutDetails),
                 link.withoutLoad(),
+                siblings,
                 security,
                 refusedRedisCommands);
     }

@@ -17,8 +17,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the settings that a link forbids, for as long as the link exists. They are replaced in the observed spec,
- * because they affect the pods as well as the ring.
+ * Replaces the settings that a link forbids, for as long as the link exists, and those that would discard siblings. They
+ * are replaced in the observed spec, because they affect the pods as well as the ring.
+ *
+ * <p><b>Must</b>: a ring that keeps siblings does not follow the spec to LastWriterWins. Only the sibling check makes that
+ * change (ADR 60).
  *
  * <p><b>Must</b>: the conflict policy does not change while the cluster is linked, or the clusters would not converge.
  *
@@ -29,7 +32,8 @@ public final class HeldSettings {
     private HeldSettings() {}
 
     static KvClusterSpec apply(KvClusterSpec spec, Optional<Ring> ring, @Nullable KvClusterStatus status) {
-        Optional<Defaults> fixed = ring.filter(known -> known.link().exists()).map(Ring::defaults);
+        Optional<Defaults> fixed = ring.filter(known -> known.link().exists() || discardsSiblings(spec, known))
+                .map(Ring::defaults);
         boolean imports = ring.map(known -> known.link().imports())
                 .orElseGet(() -> spec.hasLinkRole(Link.Role.SECONDARY) || reportsImports(status));
         if (fixed.isEmpty() && !imports) {
@@ -66,7 +70,7 @@ public final class HeldSettings {
                 spec.bootstrap(),
                 spec.link(),
                 spec.security(),
-                spec.resp(),
+                policy == ConflictResolution.LAST_WRITER_WINS ? spec.resp() : null,
                 spec.service(),
                 spec.networkPolicy(),
                 spec.commonMetadata(),
@@ -97,6 +101,11 @@ public final class HeldSettings {
                 || !Strings.nullToEmpty(spec.resolver()).equals(ring.defaults().getResolver());
     }
 
+    /** Returns whether the spec asks for LastWriterWins, while the ring keeps siblings. */
+    public static boolean discardsSiblings(KvClusterSpec spec, Ring ring) {
+        return spec.conflictResolution() == ConflictResolution.LAST_WRITER_WINS && changesPolicy(spec, ring);
+    }
+
     /** Returns a warning for each setting that is held. */
     public static List<Wait> warnings(Observation observation) {
         KvClusterSpec requested = observation.requestedSpec();
@@ -115,33 +124,40 @@ public final class HeldSettings {
                                         .strip()
                                 + " while the cluster is linked, because clusters with different policies would not converge",
                         "revert spec.conflictResolution and spec.resolver, or remove the link")));
-        String raft = observation
-                        .ring()
-                        .filter(ring -> ring.link().isPrimary() && !ring.link().imports())
-                        .isPresent()
-                ? "until the conflict resolution is LastWriterWins"
+        String policy = "until the conflict resolution is LastWriterWins";
+        String raft = observation.ring().filter(ring -> !ring.link().imports()).isPresent()
+                ? policy
                 : "while the cluster receives keys over a link, because Raft cannot control keys that another cluster writes";
         if (requested.mode() != used.mode()) {
-            waits.add(held("spec.mode", "the mode stays Leaderless " + raft));
+            waits.add(held(observation, "spec.mode", "the mode stays Leaderless " + raft));
         }
         if (requested.defaultConsistency() != used.defaultConsistency()) {
             waits.add(held(
-                    "spec.defaultConsistency", "the default consistency level is Quorum instead of Strong " + raft));
+                    observation,
+                    "spec.defaultConsistency",
+                    "the default consistency level is Quorum instead of Strong " + raft));
         }
         if (requested.durability() != used.durability()) {
             waits.add(
                     held(
+                            observation,
                             "spec.durability",
                             "the durability stays Fsync while the cluster receives keys over a link, because the other cluster does not resend acknowledged records"));
+        }
+        if (requested.resp() != null && used.resp() == null) {
+            waits.add(held(observation, "spec.resp", "the Redis port stays closed " + policy));
         }
         return waits;
     }
 
-    private static Wait held(String field, String why) {
+    private static Wait held(Observation observation, String field, String why) {
+        String event = observation.ring().filter(ring -> !ring.link().exists()).isPresent()
+                ? "the change of spec.conflictResolution"
+                : "a promotion or the removal of the link";
         return new Wait(
                 Check.CHANGE_HELD,
                 field,
                 why,
-                "keep " + field + " to have it applied after a promotion or the removal of the link, or revert it");
+                "keep " + field + " to have it applied after " + event + ", or revert it");
     }
 }

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /**
  * An immutable snapshot of a cluster's Kubernetes objects and node reports.
  *
- * @param spec the effective spec, without the settings that a link holds back
+ * @param spec the effective spec, without the settings that {@link HeldSettings} holds back
  * @param ringMap the ring ConfigMap, if it exists
  * @param restoreMap the ConfigMap of the restore plan, if it exists
  * @param memberRing the newest ring that a member uses; fetched only if it is newer than the ConfigMap's
@@ -81,7 +81,7 @@ public record Observation(
                 now);
     }
 
-    /** Returns the effective spec, including the settings that a link holds back. */
+    /** Returns the effective spec, including the settings that are held back. */
     public KvClusterSpec requestedSpec() {
         return effectiveSpec.spec().orElseThrow();
     }

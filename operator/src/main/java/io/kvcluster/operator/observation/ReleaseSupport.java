@@ -6,6 +6,8 @@ import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.WatchState;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.ring.MemberState;
+import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -39,6 +41,15 @@ public final class ReleaseSupport {
                 && observation.pods().values().stream()
                         .filter(pod -> pod.report().filter(feature).isPresent())
                         .anyMatch(pod -> images(pod.pod().getSpec()).equals(images));
+    }
+
+    /** Returns the name of a member that may lack the feature. Replaced members are exempt, because they never write again. */
+    public static Optional<String> firstWithout(Observation observation, Ring ring, Predicate<NodeReport> feature) {
+        return ring.members().stream()
+                .filter(member -> member.getState() != MemberState.REPLACED && !member.getDiskGone())
+                .filter(member -> !isSupportedBy(observation, member, feature, false))
+                .map(Member::getName)
+                .findFirst();
     }
 
     /** A deleted pod is recreated from its StatefulSet's template. */

@@ -245,7 +245,7 @@ final class LinkSummary {
 
     /** The spec counts too, because a cluster that is about to accept writes again is not drained. */
     private boolean isReadOnly() {
-        return ring.isReadOnly() && observation.spec().readOnly();
+        return ring.isReadOnly() && (observation.spec().readOnly() || link.isDraining());
     }
 
     private Optional<Condition> fromNodes(Connection connection, String reason) {

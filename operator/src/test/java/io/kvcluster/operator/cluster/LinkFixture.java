@@ -2,6 +2,7 @@ package io.kvcluster.operator.cluster;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.crd.Link;
+import io.kvcluster.operator.observation.Confirmation;
 import io.kvcluster.ring.change.GroupReport;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -47,6 +48,12 @@ final class LinkFixture {
 
     static void confirm(ClusterSimulator cluster) {
         cluster.world.annotate(Link.UNLINK_ANNOTATION, cluster.ring().link().id());
+    }
+
+    static void acceptLoss(ClusterSimulator cluster) {
+        cluster.world.annotate(
+                Confirmation.Loss.ANNOTATION,
+                "undelivered-writes:" + cluster.ring().link().id());
     }
 
     /** Applies a spec without a link, and confirms the removal. */

@@ -1,6 +1,7 @@
 package io.kvcluster.operator.cluster;
 
 import static io.kvcluster.operator.cluster.LinkFixture.CARTS;
+import static io.kvcluster.operator.cluster.LinkFixture.acceptLoss;
 import static io.kvcluster.operator.cluster.LinkFixture.confirm;
 import static io.kvcluster.operator.cluster.LinkFixture.linked;
 import static io.kvcluster.operator.cluster.LinkFixture.linkedPrimary;
@@ -26,6 +27,7 @@ import io.kvcluster.proto.link.LinkStatus.Connection;
 import io.kvcluster.ring.Ring;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -232,6 +234,8 @@ class LinkLifeCycleTest {
     @Test
     void anUnboundPrimaryFollowsTheSpecWithoutAConfirmation() {
         ClusterSimulator cluster = ClusterSimulator.settled(spec(""));
+        cluster.modifyReports(
+                (_, report) -> report.siblings = Optional.of(new NodeReport.SiblingCount(report.epoch, Map.of())));
         cluster.link.fail(Connection.REFUSED, "the settings differ");
         cluster.applySpec(primary("", ""))
                 .run()
@@ -286,6 +290,7 @@ class LinkLifeCycleTest {
                         .isReadOnly())
                 .isTrue();
         confirm(cluster);
+        acceptLoss(cluster);
         assertThat(nextRing(cluster.applySpec(spec(busy + ", readOnly: true")))
                         .link()
                         .exists())
@@ -302,7 +307,9 @@ class LinkLifeCycleTest {
     @Test
     void aMemberThatDoesNotAcknowledgeRingsDoesNotDelayAPromotion() {
         ClusterSimulator cluster = linkedSecondary("", "");
-        confirm(cluster);
+        cluster.link.fail(Connection.DISCONNECTED, "no response");
+        confirm(cluster.run());
+        acceptLoss(cluster);
         cluster.world.forgetAcknowledgement("demo-2");
 
         assertThat(cluster.applySpec(spec("")).reconcileTimes(1).ring().link().exists())
@@ -420,6 +427,7 @@ class LinkLifeCycleTest {
                 .containsExactly(
                         "S loading",
                         "S bound loading",
+                        "S bound",
                         "S bound",
                         "S bound",
                         "L",

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.link.LinkStatus.Connection;
+import io.kvcluster.proto.link.RemoteDrain;
 import io.kvcluster.ring.EpochRule;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Simulates the other cluster of a link, as the nodes of a {@link ClusterSimulator} report it. */
 final class SimulatedLink {
@@ -27,10 +29,20 @@ final class SimulatedLink {
     int copiedPartitions;
 
     boolean drained;
+
+    /** The other cluster's ring; null for a release without drain requests. */
+    RemoteDrain.@Nullable Builder remote = RemoteDrain.newBuilder().setRingEpoch(1);
+
+    boolean servesDrainRequests = true;
     long lagMillis = 300;
 
     void finishCopy() {
         copiedPartitions = Integer.MAX_VALUE;
+    }
+
+    /** @param request 0 for none */
+    void setRemoteRing(long epoch, long request) {
+        remote = RemoteDrain.newBuilder().setRingEpoch(epoch).setRequest(request);
     }
 
     void fail(Connection result, String cause) {
@@ -60,6 +72,12 @@ final class SimulatedLink {
                         .setOfferedClusterId(REMOTE_CLUSTER_ID)
                         .setOfferedLinkId(link.isPrimary() ? link.id() : OFFERED_ID);
             }
+        }
+        if (connection == Connection.CONNECTED && link.isBound() && remote != null) {
+            status.setRemoteDrain(
+                    servesDrainRequests
+                            ? remote.clone().setDrainedFor(link.table().getDrainRequest())
+                            : remote);
         }
         for (int partition : link.isBound() ? ring.partitionsOf(storeId) : List.<Integer>of()) {
             if (link.isSecondary() && partition < copiedPartitions) {

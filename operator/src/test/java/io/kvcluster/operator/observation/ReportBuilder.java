@@ -7,6 +7,7 @@ import io.kvcluster.operator.nodeadmin.NodeReport.Moves;
 import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.nodeadmin.NodeReport.RefusedRedisCommand;
+import io.kvcluster.operator.nodeadmin.NodeReport.SiblingCount;
 import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
@@ -51,7 +52,11 @@ public final class ReportBuilder {
 
     public int protocol = PeerProtocol.LINK_LOSSES;
     public boolean supportsLinks = true;
+    public boolean supportsDrainRequests = true;
     public Optional<LinkStatus> link = Optional.empty();
+
+    /** Empty for a release that cannot count siblings. */
+    public Optional<SiblingCount> siblings = Optional.empty();
 
     public SecurityReport security = SecurityReport.NONE;
 
@@ -91,7 +96,8 @@ public final class ReportBuilder {
                 health,
                 archive,
                 restore,
-                new LinkReport(supportsLinks, link),
+                new LinkReport(supportsLinks, supportsDrainRequests, link),
+                siblings,
                 security,
                 refusedRedisCommands);
     }

@@ -1,6 +1,7 @@
 package io.kvcluster.ring.change;
 
 import io.kvcluster.proto.link.LinkStatus;
+import io.kvcluster.proto.link.RemoteDrain;
 import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.proto.ring.LinkRole;
 import io.kvcluster.proto.ring.RingTable;
@@ -25,7 +26,13 @@ public final class LinkChange {
         /** The secondary has the primary's data again after a loss. */
         FINISH_RECOPY,
         /** The address, the rate limit, the pause or the default for writes changes. */
-        UPDATE
+        UPDATE,
+        /** The cluster becomes read-only, because the other one has asked it to drain. */
+        START_DRAIN,
+        /** The other cluster has every write, and may remove the link. */
+        FINISH_DRAIN,
+        /** The other cluster has withdrawn its request. */
+        CANCEL_DRAIN
     }
 
     public record Step(Kind kind, RingCheck next) {}
@@ -42,7 +49,21 @@ public final class LinkChange {
 
     /** Removes the link, which promotes a secondary. The result is invalid while the secondary is loading. */
     public static RingCheck remove(Ring ring) {
-        return RingChange.next(ring, RingTable.Builder::clearLink);
+        return remove(ring, ring.isReadOnly());
+    }
+
+    /** Like {@link #remove(Ring)}, and sets the read-only flag in the same ring. */
+    public static RingCheck remove(Ring ring, boolean readOnly) {
+        return RingChange.next(ring, table -> table.clearLink().setReadOnly(readOnly));
+    }
+
+    /** Asks the other cluster to drain. Every member must support drain requests. */
+    public static RingCheck requestDrain(Ring ring) {
+        return RingChange.next(ring, table -> table.getLinkBuilder().setDrainRequest(ring.epoch() + 1));
+    }
+
+    public static RingCheck withdrawDrainRequest(Ring ring) {
+        return RingChange.next(ring, table -> table.getLinkBuilder().clearDrainRequest());
     }
 
     /**
@@ -55,7 +76,36 @@ public final class LinkChange {
         if (!ring.link().isBound() && reported.raftKeys() > 0) {
             return Optional.of(new Step(Kind.WITHDRAW, remove(ring)));
         }
-        return update(ring, desired, reported).or(() -> bind(ring, reported)).or(() -> finishCopy(ring, reported));
+        return update(ring, desired, reported)
+                .or(() -> bind(ring, reported))
+                .or(() -> finishCopy(ring, reported))
+                .or(() -> followDrainRequest(ring, reported))
+                .or(() -> finishDrain(ring, reported));
+    }
+
+    /**
+     * <b>Must</b>: only a later ring of the other cluster cancels a drain. Until it has written one, it may remove the
+     * link at any time, even while it is unreachable.
+     */
+    private static Optional<Step> followDrainRequest(Ring ring, LinkReports reported) {
+        long current = ring.link().table().getDrainingFor();
+        return reported.remoteDrain()
+                .filter(remote -> remote.getRingEpoch() > current && remote.getRequest() != current)
+                .map(RemoteDrain::getRequest)
+                .filter(request -> request == 0 || reported.canDrain())
+                .flatMap(request -> step(
+                        request == 0 ? Kind.CANCEL_DRAIN : Kind.START_DRAIN,
+                        ring,
+                        table -> table.setReadOnly(true)
+                                .getLinkBuilder()
+                                .setDrainingFor(request)
+                                .clearDrained()));
+    }
+
+    private static Optional<Step> finishDrain(Ring ring, LinkReports reported) {
+        return ring.link().isDraining() && !ring.link().table().getDrained() && reported.isDrained()
+                ? step(Kind.FINISH_DRAIN, ring, table -> table.getLinkBuilder().setDrained(true))
+                : Optional.empty();
     }
 
     private static Optional<Step> update(Ring ring, DesiredLink desired, LinkReports reported) {

@@ -1,10 +1,13 @@
 package io.kvcluster.ring.change;
 
 import io.kvcluster.proto.link.LinkStatus;
+import io.kvcluster.proto.link.RemoteDrain;
+import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.ring.Ring;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +76,40 @@ public final class LinkReports {
     /** Whether the cluster is read-only, and the other cluster has every write that this one acknowledged. */
     public boolean isDrained() {
         return ring.isReadOnly() && count(LinkStatus::getDrainedPartitionsList) == ring.partitions();
+    }
+
+    /** The newest ring of the other cluster that a member has seen. */
+    Optional<RemoteDrain> remoteDrain() {
+        return byStoreId.values().stream()
+                .filter(LinkStatus::hasRemoteDrain)
+                .map(LinkStatus::getRemoteDrain)
+                .max(Comparator.comparingLong(RemoteDrain::getRingEpoch));
+    }
+
+    /** Whether every member has seen the request, which earlier releases do not report. Otherwise the cluster would refuse writes in vain. */
+    boolean canDrain() {
+        return !ring.isLoading()
+                && ring.members().stream()
+                        .filter(member -> !member.getDiskGone())
+                        .map(member -> byStoreId.getOrDefault(member.getStoreId(), LinkStatus.getDefaultInstance()))
+                        .allMatch(status ->
+                                status.hasRemoteDrain() && status.getConnection() == LinkStatus.Connection.CONNECTED);
+    }
+
+    /** Whether the ring asks the other cluster to drain. A loss of data since the request voids it. */
+    public static boolean requestsDrain(Ring ring) {
+        return ring.link().table().getDrainRequest() > ring.recoveryEpoch();
+    }
+
+    /** Whether this cluster has every write of the other one, which stays read-only while the ring has its request. */
+    public boolean isRemoteDrained() {
+        ClusterLink link = ring.link().table();
+        return requestsDrain(ring)
+                && !link.getDataLost()
+                && byStoreId.values().stream().noneMatch(LinkStatus::getRolledBack)
+                && remoteDrain()
+                        .filter(remote -> remote.getDrainedFor() == link.getDrainRequest())
+                        .isPresent();
     }
 
     /** Whether no replica of a recopying secondary still has a value that the primary has deleted. */

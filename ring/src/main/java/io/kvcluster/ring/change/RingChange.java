@@ -188,4 +188,9 @@ public final class RingChange {
     public static RingTable withHash(RingTable.Builder table) {
         return table.setHash(RingJson.hash(table.build())).build();
     }
+
+    /** Returns 16 hex digits that no other ring yields, because the hash covers the random cluster ID and the epoch. */
+    public static String uniqueId(Ring ring) {
+        return ring.hash().substring(0, 16);
+    }
 }

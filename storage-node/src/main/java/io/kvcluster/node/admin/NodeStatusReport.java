@@ -7,6 +7,7 @@ import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.membership.RingKeeper;
 import io.kvcluster.node.peer.PeerNetwork;
 import io.kvcluster.node.peer.clock.ClockReport;
+import io.kvcluster.node.repair.SiblingCensus;
 import io.kvcluster.node.rpc.HealthView;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.node.seams.Clock;
@@ -35,6 +36,7 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
             MoveReport moves,
             Backups backups,
             Links links,
+            SiblingCensus siblings,
             Supplier<SecurityStatus> security,
             Supplier<List<RefusedRedisCommand>> redisRefusals) {}
 
@@ -83,6 +85,8 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                 .setKeys(moves.clientKeys())
                 .setHints(components.store().hints().report().hints())
                 .setFollowsMoves(true)
+                .setSupportsDrainRequests(true)
+                .setSiblings(components.siblings().latest())
                 .setSecurity(components.security().get())
                 .setRepair(components.repair().status());
         if (ring == null) {

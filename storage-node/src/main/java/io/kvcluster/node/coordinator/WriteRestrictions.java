@@ -69,9 +69,14 @@ final class WriteRestrictions {
     }
 
     static Outcome.NotApplied readOnly(Ring ring) {
+        boolean brief = ring.table().getSiblingCheck().getPausing();
+        String cause = "spec.readOnly is true";
+        if (brief) {
+            cause = "it is checking for siblings before a change to LastWriterWins; retry in a few seconds";
+        } else if (ring.link().isDraining()) {
+            cause = "the linked cluster is ending the link; send writes there";
+        }
         return new Outcome.NotApplied(
-                Reason.READ_ONLY,
-                false,
-                "cluster " + ring.cluster() + " accepts no writes, because spec.readOnly is true");
+                Reason.READ_ONLY, brief, "cluster " + ring.cluster() + " accepts no writes, because " + cause);
     }
 }

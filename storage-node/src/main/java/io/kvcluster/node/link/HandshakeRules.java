@@ -3,6 +3,7 @@ package io.kvcluster.node.link;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.proto.link.ClusterDescription;
 import io.kvcluster.proto.link.LinkStatus;
+import io.kvcluster.proto.link.RemoteDrain;
 import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.proto.ring.LinkRole;
 import io.kvcluster.ring.Ring;
@@ -102,6 +103,20 @@ final class HandshakeRules {
                 && ring.link().isBound()
                 && remote.getClusterId().equals(ring.link().table().getRemoteClusterId())
                 && remote.getLink().getRole() != LinkRole.SECONDARY;
+    }
+
+    /** Empty unless the description is of the other side of this link, and of a release that supports drain requests. */
+    static Optional<RemoteDrain> remoteDrain(Ring ring, ClusterDescription remote) {
+        ClusterLink theirs = remote.getLink();
+        return remote.getRingEpoch() != 0
+                        && remote.getClusterId().equals(ring.link().table().getRemoteClusterId())
+                        && theirs.getId().equals(ring.link().id())
+                ? Optional.of(RemoteDrain.newBuilder()
+                        .setRingEpoch(remote.getRingEpoch())
+                        .setRequest(theirs.getDrainRequest())
+                        .setDrainedFor(theirs.getDrained() ? theirs.getDrainingFor() : 0)
+                        .build())
+                : Optional.empty();
     }
 
     /** <b>Must</b>: a primary that has lost data sends nothing, because the secondary may have the only copy. */

@@ -161,6 +161,7 @@ public final class Links implements ReplicationEndpoint {
         return description
                 .setCluster(ring.cluster())
                 .setClusterId(ring.clusterId())
+                .setRingEpoch(ring.epoch())
                 .setPartitions(ring.partitions())
                 .setConflictResolution(ring.defaults().getConflictResolution())
                 .setResolver(ring.defaults().getResolver())
@@ -333,6 +334,7 @@ public final class Links implements ReplicationEndpoint {
                                         ? ring.link().id()
                                         : state.remote().getLink().getId());
             }
+            HandshakeRules.remoteDrain(ring, state.remote()).ifPresent(report::setRemoteDrain);
             if (check != null) {
                 check.result()
                         .ifPresent(keys -> report.setOwnershipChecked(true).setRaftKeys(keys));

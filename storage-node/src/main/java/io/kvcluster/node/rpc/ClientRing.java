@@ -12,12 +12,16 @@ public final class ClientRing {
      * recovery record nor the link with its loading and read-only states, so they are omitted unless requested. Then the hash covers the remaining fields.
      */
     public static RingTable of(RingTable ring, boolean includeRecovery, boolean includeLink) {
-        RingTable.Builder known = ring.toBuilder();
+        RingTable.Builder known = ring.toBuilder().clearSiblingCheck();
         if (!includeLink) {
             known.clearLoading().clearLink().clearReadOnly();
         }
         if (known.hasLink()) {
-            known.getLinkBuilder().clearDataLost();
+            known.getLinkBuilder()
+                    .clearDataLost()
+                    .clearDrainRequest()
+                    .clearDrainingFor()
+                    .clearDrained();
         }
         if (!includeRecovery) {
             known.clearRecovery();

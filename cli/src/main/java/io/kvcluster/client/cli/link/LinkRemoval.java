@@ -25,6 +25,8 @@ import picocli.CommandLine.Parameters;
 /** The options and steps that {@code kv promote} and {@code kv unlink} share. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class LinkRemoval {
+    private static final String ACCEPT_LOSS = "--lose-undelivered-writes";
+
     @Parameters(
             arity = "0..1",
             paramLabel = "CLUSTER",
@@ -39,6 +41,12 @@ final class LinkRemoval {
             preprocessor = AttachedValue.class,
             description = "Remove the link. With --confirm=LINK-ID, only if it is the link with this ID.")
     private @Nullable String confirmation;
+
+    @Option(
+            names = ACCEPT_LOSS,
+            description =
+                    "With --confirm: if the other cluster cannot be drained within 30 seconds, accept the loss of the writes that it has acknowledged and not delivered.")
+    private boolean acceptLoss;
 
     @Mixin
     private WaitOptions waiting;
@@ -85,11 +93,18 @@ final class LinkRemoval {
                 out.println();
                 out.println("Nothing was changed. To " + side.command() + " " + cluster.name()
                         + ", repeat the command with --confirm"
-                        + (cluster.linkId().isEmpty() ? "" : "=" + cluster.linkId()));
+                        + (cluster.linkId().isEmpty() ? "" : "=" + cluster.linkId())
+                        + (cluster.cannotDrain() ? " " + ACCEPT_LOSS : ""));
             });
             return ExitCode.OK;
         }
-        return await(api, cluster, api.patch(ObjectKind.CLUSTER, cluster.name(), cluster.removalPatch()), side);
+        if (cluster.cannotDrain() && !acceptLoss) {
+            throw new IOException("nothing was changed, because the link of " + cluster.name() + " is "
+                    + cluster.state() + ", so " + cluster.remote() + " cannot be drained. " + loss(cluster, side)
+                    + " Repeat the command when the link works again, or accept the loss with " + ACCEPT_LOSS + ".");
+        }
+        return await(
+                api, cluster, api.patch(ObjectKind.CLUSTER, cluster.name(), cluster.removalPatch(acceptLoss)), side);
     }
 
     private void checkConfirmation(String linkId, LinkedCluster cluster) throws IOException {
@@ -119,29 +134,22 @@ final class LinkRemoval {
         }
     }
 
-    private static void describe(LinkedCluster cluster, Side side, PrintWriter out) {
+    private void describe(LinkedCluster cluster, Side side, PrintWriter out) {
         out.printf("%s/%s is the %s of %s%n", cluster.namespace(), cluster.name(), side.noun(), cluster.remote());
         out.println("  link   " + (cluster.linkId().isEmpty() ? "not created yet" : cluster.linkId()));
         out.println("  state  " + cluster.state() + ": " + cluster.stateMessage());
         out.println("  lag    " + cluster.lag());
         out.println("The state and the lag are the operator's last report, so make sure that the operator is running.");
-        if (side == Side.SECONDARY && cluster.state().equals("Recopying")) {
-            out.println(
-                    "WARNING: " + cluster.name()
-                            + " has lost data. A promotion loses every key that was not copied again, and can bring back deleted ones.");
-        } else if (side == Side.SECONDARY && !cluster.hasLag()) {
-            out.println(
-                    "WARNING: " + cluster.name()
-                            + " may have lost data, including acknowledged synchronous writes. Check its Available condition first.");
-        } else if (side == Side.SECONDARY) {
-            out.println(
-                    "Asynchronous writes that have not arrived are lost, which can split transactions. Acknowledged synchronous writes are not, and nothing is");
-            out.println(
-                    "lost if the primary is read-only and reports Drained. A primary that still accepts writes diverges from "
-                            + cluster.name() + ".");
-            out.println(
-                    "Without Drained, the receipts of idempotency keys are lost too, so a repeated request can apply twice.");
-        } else {
+        if (cluster.cannotDrain()) {
+            out.println("WARNING: " + cluster.remote() + " cannot be drained. " + loss(cluster, side));
+        } else if (cluster.receivesWrites()) {
+            out.println(cluster.remote()
+                    + " first becomes read-only and delivers its last writes, so no acknowledged write is lost.");
+            if (acceptLoss) {
+                out.println("WARNING: the link is removed after 30s even without them. " + loss(cluster, side));
+            }
+        }
+        if (side == Side.PRIMARY) {
             out.println("The secondary receives no further writes, and synchronous writes fail. " + cluster.name()
                     + " keeps its data.");
         }
@@ -149,14 +157,32 @@ final class LinkRemoval {
         out.flush();
     }
 
+    /** Names the data that a removal without a drain loses. */
+    private static String loss(LinkedCluster cluster, Side side) {
+        if (side == Side.PRIMARY) {
+            return "Its asynchronous multi-writer writes that have not arrived are lost.";
+        }
+        if (cluster.state().equals("Recopying")) {
+            return cluster.name()
+                    + " has lost data. A promotion loses every key that was not copied again, and can bring back deleted ones.";
+        }
+        if (!cluster.hasLag()) {
+            return cluster.name()
+                    + " may have lost data, including acknowledged synchronous writes. Check its Available condition first.";
+        }
+        return "Its asynchronous writes that have not arrived are lost, which can split transactions, and so are those that it accepts from now on."
+                + " Acknowledged synchronous writes are not. The receipts of idempotency keys are lost too, so a repeated request can apply twice.";
+    }
+
     private int await(KubernetesApi api, LinkedCluster before, JsonNode patched, Side side)
             throws IOException, InterruptedException {
         Predicate<LinkedCluster> finished =
                 cluster -> cluster.isUnlinked() && (side == Side.PRIMARY || cluster.isAvailable());
+        Predicate<LinkedCluster> held = cluster -> !acceptLoss && cluster.awaitsAcceptedLoss();
         LinkedCluster last = new LinkedCluster(waiting.follow(
                 api,
                 patched,
-                each -> finished.test(new LinkedCluster(each)),
+                each -> finished.or(held).test(new LinkedCluster(each)),
                 each -> new LinkedCluster(each).progress(),
                 output.err()));
         boolean complete = finished.test(last);
@@ -168,6 +194,11 @@ final class LinkRemoval {
         });
         if (complete) {
             return ExitCode.OK;
+        }
+        if (waiting.waits() && held.test(last)) {
+            output.error("the removal of the link is held: " + last.progress());
+            output.hint("To accept the loss, repeat the command with " + ACCEPT_LOSS + ".");
+            return ExitCode.FAILED;
         }
         if (waiting.waits()) {
             output.error("the removal of the link did not complete within " + waiting.limitText()

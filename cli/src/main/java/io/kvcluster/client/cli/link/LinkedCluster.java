@@ -7,11 +7,15 @@ import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.cli.kubernetes.ObjectKind;
 import io.kvcluster.client.cli.kubernetes.Statuses;
 import java.time.Duration;
+import java.util.Set;
 import java.util.stream.LongStream;
 
 /** The link of a KvCluster, as its spec requests it and its status reports it. */
 record LinkedCluster(JsonNode object) {
     private static final String ANNOTATION = "kvcluster.io/unlink";
+    private static final String LOSS_ANNOTATION = "kvcluster.io/accept-loss";
+    private static final String LOSS = "undelivered-writes:";
+    private static final Set<String> BROKEN = Set.of("Disconnected", "Paused", "Refused", "Diverged", "Recopying");
 
     String name() {
         return ObjectKind.nameOf(object);
@@ -78,6 +82,36 @@ record LinkedCluster(JsonNode object) {
         return Statuses.condition(object, "Linked").path("message").asText("not reported by the operator");
     }
 
+    /** Whether the other cluster may acknowledge writes that this one needs. A promoted secondary keeps its own. */
+    boolean receivesWrites() {
+        return is(Side.SECONDARY)
+                || (link().has("remoteClusterId")
+                        && !link().path("multiWriterPrefixes").isEmpty()
+                        && !isBlockedBy("SecondaryPromoted"));
+    }
+
+    /** Whether the link is known to be unable to deliver the other cluster's last writes. */
+    boolean cannotDrain() {
+        return receivesWrites() && BROKEN.contains(state());
+    }
+
+    /** Whether the operator has seen the latest spec, and removes the link only if a loss is accepted. */
+    boolean awaitsAcceptedLoss() {
+        return isObserved() && isBlockedBy("LossNotConfirmed");
+    }
+
+    private boolean isBlockedBy(String check) {
+        return object.at("/status/blockedBy")
+                .valueStream()
+                .anyMatch(blocker -> blocker.path("check").asText().equals(check)
+                        && blocker.path("object").asText().equals("spec.link"));
+    }
+
+    private boolean isObserved() {
+        return object.at("/status/observedGeneration").asLong()
+                >= object.at("/metadata/generation").asLong();
+    }
+
     boolean hasLag() {
         return link().path("lagSeconds").isNumber();
     }
@@ -98,14 +132,23 @@ record LinkedCluster(JsonNode object) {
     }
 
     /** One edit, so that an interruption never leaves a removal without its confirmation. */
-    ObjectNode removalPatch() {
+    ObjectNode removalPatch(boolean acceptLoss) {
         ObjectNode patch = Output.object();
         patch.putObject("spec").putNull("link");
         // The API server refuses the patch if the cluster was recreated since it was read.
         ObjectNode metadata = patch.putObject("metadata")
                 .put("uid", object.at("/metadata/uid").asText());
         if (!linkId().isEmpty()) {
-            metadata.putObject("annotations").put(ANNOTATION, linkId());
+            ObjectNode annotations = metadata.putObject("annotations").put(ANNOTATION, linkId());
+            if (acceptLoss) {
+                annotations.put(LOSS_ANNOTATION, LOSS + linkId());
+            } else if (object.at("/metadata/annotations")
+                    .path(LOSS_ANNOTATION)
+                    .asText()
+                    .startsWith(LOSS)) {
+                // An earlier attempt may have been cancelled.
+                annotations.putNull(LOSS_ANNOTATION);
+            }
         }
         return patch;
     }
@@ -115,8 +158,7 @@ record LinkedCluster(JsonNode object) {
         long epoch = object.at("/status/ring/epoch").asLong();
         return !requestsLink()
                 && !hasLink()
-                && object.at("/status/observedGeneration").asLong()
-                        >= object.at("/metadata/generation").asLong()
+                && isObserved()
                 && object.at("/status/members")
                         .valueStream()
                         .filter(member -> member.path("live").asBoolean())

@@ -11,7 +11,8 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         description = {
             "Turn the secondary of a link into an ordinary, writable cluster.",
-            "Without --confirm, the command shows the replication lag and changes nothing. With it, the command removes spec.link and waits until the cluster accepts writes. It never contacts the primary: stop the primary or its clients first. On Kubernetes, the command runs kubectl.",
+            "Without --confirm, the command shows the replication lag and changes nothing. With it, the command removes spec.link and waits until the cluster accepts writes. On Kubernetes, the command runs kubectl.",
+            "The primary first becomes read-only and delivers its last writes, so no acknowledged write is lost. If it is unreachable, stop it or its clients, and add --lose-undelivered-writes.",
             "A promotion cannot be undone. It continues if this command is interrupted, and the command can be repeated. The exit code is 1 if the promotion is refused or does not complete within --limit."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
