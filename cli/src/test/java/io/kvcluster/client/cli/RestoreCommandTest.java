@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +18,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class RestoreCommandTest {
+    private static final String PROTECTED = """
+            apiVersion: kvcluster.io/v1beta1
+            kind: KvCluster
+            metadata: {name: shop, annotations: {kvcluster.io/last-valid-spec: '{}'}}
+            spec:
+              backup: {s3: {bucket: now, secretName: keys}}
+              link: {role: Primary, address: 'west:50051', credentialsSecret: west}
+              service: {type: NodePort, nodePorts: {grpc: 30051}}
+              security:
+                access: [{user: app, tokenSha256: abc, allow: [Read], prefixes: [a/]}]
+                clientCa: partners
+                tls: {secretName: shop-tls}
+            status: {security: {clientAuth: Required}}
+            """;
+
     @TempDir
     private Path folder;
 
@@ -35,7 +51,7 @@ class RestoreCommandTest {
                   stopped: true
                   backup: {s3: {bucket: now}, rpo: 30s}
                   bootstrap: {restore: {s3: {bucket: old}, cluster: older, backup: first}}
-                status: {ring: {clusterId: id-2}}
+                status: {ring: {clusterId: id-2}, backup: {earlierData: []}}
                 """);
     }
 
@@ -118,7 +134,9 @@ class RestoreCommandTest {
         JsonNode spec = api.get("kvclusters/new").path("spec");
         assertThat(spec.at("/bootstrap/restore"))
                 .isEqualTo(FakeKubernetes.yaml("{volume: {claimName: backups}, cluster: demo}"));
-        assertThat(spec.has("backup")).isTrue();
+        assertThat(spec.has("backup"))
+                .as("a copy writes to the source's archive")
+                .isFalse();
     }
 
     @Test
@@ -186,6 +204,88 @@ class RestoreCommandTest {
     }
 
     @Test
+    void aNameWithSeveralIdsRequiresTheClusterId() throws IOException {
+        api.put("kvclusters/shop", """
+                spec: {backup: {s3: {bucket: now}}}
+                status:
+                  ring: {clusterId: id-new}
+                  backup: {earlierData: ['the archive also has cluster id-old (default/shop)']}
+                """);
+
+        Kv refused = api.run("restore", "shop", "--name=new", "--no-wait");
+
+        assertThat(refused.code()).isEqualTo(1);
+        assertThat(refused.err()).contains("--cluster-id is required", "id-new", "id-old");
+        assertThat(api.writes()).isEmpty();
+        assertThat(dryRun("shop", "--name=new", "--cluster-id=id-old").findValuesAsText("clusterId"))
+                .containsExactly("id-old");
+        assertThat(dryRun("shop", "--name=new", "--backup=first").findValuesAsText("clusterId"))
+                .as("the backup selects the cluster")
+                .isEmpty();
+    }
+
+    @Test
+    void aClusterThatHasNotListedItsArchiveYetIsLookedUpByName() throws IOException {
+        api.put("kvclusters/shop", "{spec: {backup: {s3: {bucket: now}}}, status: {ring: {clusterId: id-new}}}");
+
+        assertThat(dryRun("shop", "--name=new").at("/spec/bootstrap/restore"))
+                .isEqualTo(FakeKubernetes.yaml("{s3: {bucket: now}, cluster: shop}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyStaysProtectedAndSharesNothingWithItsSource(boolean fromFile) throws IOException {
+        api.put("kvclusters/shop", PROTECTED);
+        String from = fromFile ? "--file=" + Files.writeString(folder.resolve("shop.yaml"), PROTECTED) : "shop";
+
+        Kv restore = api.run("restore", from, "--name=staging", "--no-wait");
+
+        assertThat(api.get("kvclusters/staging").path("spec")).isEqualTo(FakeKubernetes.yaml("""
+                security: {clientAuth: Required}
+                bootstrap: {restore: {s3: {bucket: now, secretName: keys}, cluster: shop}}
+                """));
+        assertThat(api.get("kvclusters/staging").at("/metadata/annotations")).isEmpty();
+        assertThat(restore.err())
+                .contains(
+                        "spec.security.access, spec.security.clientCa, spec.security.tls, spec.link, spec.backup, spec.service",
+                        "--keep-access");
+        assertThat(dryRun(from, "--name=other", "--keep-access").path("spec").fieldNames())
+                .toIterable()
+                .containsExactlyInAnyOrder("security", "bootstrap");
+        assertThat(dryRun(from, "--name=other", "--keep-access").findValuesAsText("tokenSha256"))
+                .containsExactly("abc");
+    }
+
+    @Test
+    void aReplacementKeepsTheApplicationsWorkingUnlessItIsCalledACopy() throws IOException {
+        String file = "--file=" + Files.writeString(folder.resolve("shop.yaml"), PROTECTED + """
+                ---
+                {apiVersion: v1, kind: Secret, metadata: {name: west}}
+                ---
+                {apiVersion: v1, kind: Secret, metadata: {name: keys}}
+                """);
+
+        JsonNode copy = dryRun(file, "--copy");
+        Kv restore = api.run("restore", file, "--no-wait");
+
+        assertThat(copy.findValuesAsText("name")).containsExactly("keys", "shop");
+        assertThat(copy.findValues("access")).isEmpty();
+        assertThat(restore.err()).contains("the applications' credentials stay valid");
+        JsonNode created = api.get("kvclusters/shop");
+        assertThat(created.at("/spec/security"))
+                .isEqualTo(FakeKubernetes.yaml(PROTECTED).at("/spec/security"));
+        assertThat(created.at("/metadata/annotations").has("kvcluster.io/replaces-source"))
+                .isTrue();
+    }
+
+    private JsonNode dryRun(String... arguments) {
+        Kv restore = api.run(Stream.concat(Stream.of("restore", "--dry-run", "-o", "json"), Stream.of(arguments))
+                .toArray(String[]::new));
+        assertThat(restore.code()).as(restore.err()).isZero();
+        return restore.json();
+    }
+
+    @Test
     void omitsTheAccessRulesThatTheSourceIgnoresForTheirEmptyPrefixes() throws IOException {
         api.put("kvclusters/shop", """
                 metadata:
@@ -204,7 +304,7 @@ class RestoreCommandTest {
                     - {certificate: all, allow: [Read]}
                 """);
 
-        Kv restore = api.run("restore", "shop", "--name=new", "--no-wait");
+        Kv restore = api.run("restore", "shop", "--name=new", "--keep-access", "--no-wait");
 
         assertThat(api.get("kvclusters/new").path("spec").findValuesAsText("certificate"))
                 .containsExactly("ops", "all");

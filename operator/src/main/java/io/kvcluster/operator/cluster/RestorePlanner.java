@@ -59,6 +59,7 @@ final class RestorePlanner {
         }
         Optional<Wait> refusal = RestoreWaits.differentPolicy(
                         plan.get().planned(), NextRing.firstDefaults(observation.spec()))
+                .or(() -> RestoreWaits.otherNamespace(plan.get().planned(), observation))
                 .or(() -> RestoreWaits.lostProtection(plan.get().planned(), observation));
         refusal.ifPresent(waits::add);
         return plan.filter(_ -> refusal.isEmpty());

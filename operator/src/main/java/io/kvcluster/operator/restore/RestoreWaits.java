@@ -15,11 +15,16 @@ import io.kvcluster.proto.backup.JobProgress;
 import io.kvcluster.proto.backup.PlannedRestore;
 import io.kvcluster.proto.ring.Defaults;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The waits and warnings of a restore, each with its cause and remedy. */
 public final class RestoreWaits {
     private static final String FIELD = "spec.bootstrap.restore";
+
+    /** Set by {@code kv restore} if it has kept the source's settings without knowing the source's namespace. */
+    private static final String REPLACES_SOURCE = "kvcluster.io/replaces-source";
+
     private static final String START_OVER =
             "delete this KvCluster and its PVCs, which hold only the incomplete restore, and create it again";
 
@@ -95,6 +100,24 @@ public final class RestoreWaits {
         return Optional.ofNullable(observation.spec().security())
                 .filter(security -> security.clientAuth() == Security.ClientAuth.REQUIRED)
                 .map(_ -> inProgress("waiting until the pods enforce clientAuth Required"));
+    }
+
+    /** <b>Must</b>: a cluster that has the source's access rules as its replacement is in the source's namespace (ADR 60). */
+    public static Optional<Wait> otherNamespace(PlannedRestore plan, Observation observation) {
+        Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
+        boolean copy = !plan.getNamespace().isEmpty()
+                && !plan.getNamespace().equals(observation.key().namespace());
+        return copy && annotations != null && annotations.containsKey(REPLACES_SOURCE)
+                ? Optional.of(new Wait(
+                        Check.RESTORE_FAILED,
+                        REPLACES_SOURCE,
+                        "the source was in namespace " + plan.getNamespace()
+                                + ", so this cluster would be a copy with the source's access rules, link, archive or Service settings",
+                        "delete this KvCluster, and repeat kv restore with --copy to leave them out; or, if this cluster replaces the source, keep them with: kubectl annotate kvc "
+                                + observation.key().name() + " -n "
+                                + observation.key().namespace() + " "
+                                + REPLACES_SOURCE + "-"))
+                : Optional.empty();
     }
 
     /** Empty for a short job that nothing delays. */

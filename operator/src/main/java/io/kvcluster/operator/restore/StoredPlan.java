@@ -97,6 +97,7 @@ public record StoredPlan(PlannedRestore planned, String point, String inputs, St
         data.put("plan", planned.getPlan());
         data.put("planSha256", planned.getPlanSha256());
         data.put("sourceClusterId", planned.getClusterId());
+        data.put("sourceNamespace", planned.getNamespace());
         data.put("partitions", String.valueOf(planned.getPartitions()));
         data.put("conflictResolution", planned.getConflictResolution());
         data.put("resolver", planned.getResolver());
@@ -118,6 +119,7 @@ public record StoredPlan(PlannedRestore planned, String point, String inputs, St
                         .setPlan(field.apply("plan"))
                         .setPlanSha256(field.apply("planSha256"))
                         .setClusterId(field.apply("sourceClusterId"))
+                        .setNamespace(field.apply("sourceNamespace"))
                         .setPartitions(Integer.parseInt(field.apply("partitions")))
                         .setConflictResolution(field.apply("conflictResolution"))
                         .setResolver(field.apply("resolver"))

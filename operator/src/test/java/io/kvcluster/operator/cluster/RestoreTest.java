@@ -111,6 +111,22 @@ class RestoreTest {
     }
 
     @Test
+    void theReplacementOfASourceMustBeInItsNamespace() {
+        ClusterSimulator replacement = ClusterSimulator.justApplied(spec(S3, ""));
+        replacement.world.annotate("kvcluster.io/replaces-source", "true");
+        finish(replacement);
+
+        ClusterSimulator copy = ClusterSimulator.justApplied(spec(S3, ""));
+        copy.imports.namespace = "production";
+        copy.world.annotate("kvcluster.io/replaces-source", "true");
+        assertFailed(copy.run(), "the source was in namespace production");
+        assertThat(copy.written()).isEmpty();
+
+        copy.world.cluster().getMetadata().getAnnotations().remove("kvcluster.io/replaces-source");
+        finish(copy);
+    }
+
+    @Test
     void aChangedConflictPolicyAppliesAfterLoading() {
         ClusterSimulator cluster = finish(loading(spec(S3, "")).applySpec(spec(S3, "conflictResolution: Siblings")));
         assertThat(cluster.written())

@@ -32,6 +32,7 @@ final class SimulatedImport {
     String conflictResolution = "LastWriterWins";
     String resolver = "";
     boolean clientAuthRequired;
+    String namespace = "ns";
     /** Returned instead of a plan, and reported instead of importing. */
     @Nullable ArchiveProblem problem;
 
@@ -56,6 +57,7 @@ final class SimulatedImport {
                         .setPlan(plan)
                         .setPlanSha256(sha256(plan))
                         .setClusterId("source-id")
+                        .setNamespace(namespace)
                         .setPartitions(SOURCE_PARTITIONS)
                         .setConflictResolution(conflictResolution)
                         .setResolver(resolver)

@@ -41,7 +41,7 @@ record ArchivedCluster(ClusterArchive folder, Optional<ClusterDescriptor> descri
         return folder.layout().clusterId();
     }
 
-    /** Describes the other clusters that have this namespace and name, or may have. */
+    /** Describes the other clusters that have this namespace and name, or may have. kv restore relies on the first words. */
     List<String> namesakes(List<ArchivedCluster> all, boolean includeUnnamed) throws IOException {
         List<String> namesakes = new ArrayList<>();
         for (ArchivedCluster other : all) {

@@ -30,7 +30,11 @@ public final class RestorePlanner {
         ArchivedCluster source = findCluster(all);
         List<String> warnings = source.namesakes(all, request.getClusterId().isEmpty());
         try {
-            return plan(source.folder(), warnings, nowMillis);
+            return plan(source.folder(), warnings, nowMillis).toBuilder()
+                    .setNamespace(source.descriptor()
+                            .map(ClusterDescriptor::namespace)
+                            .orElse(""))
+                    .build();
         } catch (PlanRefusedException refused) {
             warnings.addFirst(String.valueOf(refused.getMessage()));
             throw new PlanRefusedException(refused.kind(), String.join("; ", warnings));

@@ -30,14 +30,15 @@ import picocli.CommandLine.Option;
         description = {
             "Restore a backup into a new cluster.",
             "The command creates a KvCluster with spec.bootstrap.restore, waits until it is ready, and prints the time up to which its data is complete. It never changes an existing cluster. On Kubernetes, the command runs kubectl.",
-            "The new cluster has the spec in --file. Without --file, it has the source's spec except backup, bootstrap, link, readOnly, paused, stopped and faultInjection, or the default spec if the source no longer exists. The archive is that of the source or of the manifest, unless --directory, --volume or --s3-bucket is set.",
+            "The new cluster has the spec in --file. Without --file, it has the source's spec except bootstrap, readOnly, paused, stopped and faultInjection, or the default spec if the source no longer exists. The archive is that of the source or of the manifest, unless --directory, --volume or --s3-bucket is set.",
+            "A cluster under another name or in another namespace is a copy. It gets neither the source's access rules, client CA and server certificate, nor its link, backup and service settings. It requires authentication if the source does.",
             "The restore continues if this command is interrupted. The exit code is 1 if the restore is refused, fails, or does not complete within --limit."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RestoreCommand implements Callable<Integer> {
     /** Fields that describe the source's history or temporary state. */
     private static final List<String> NOT_INHERITED =
-            List.of("backup", "bootstrap", "paused", "stopped", "faultInjection", "link", "readOnly");
+            List.of("bootstrap", "paused", "stopped", "faultInjection", "readOnly");
 
     private static final List<String> LOCATIONS = List.of("s3", "volume");
 
@@ -65,6 +66,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Mixin
     private ArchiveOptions archive;
+
+    @Mixin
+    private InheritanceOptions inheritance;
 
     @Mixin
     private LayoutOptions layout;
@@ -96,10 +100,6 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         KubernetesApi api = kubernetes.open();
         ObjectNode cluster = newCluster(api, manifest, dependencies);
-        if (api.get(ObjectKind.CLUSTER, ObjectKind.nameOf(cluster)).isPresent()) {
-            throw new IOException("KvCluster " + ObjectKind.nameOf(cluster)
-                    + " already exists, and a restore always creates a new cluster. Choose another name with --name.");
-        }
         if (dryRun) {
             print(cluster, dependencies);
             return ExitCode.OK;
@@ -139,24 +139,55 @@ public final class RestoreCommand implements Callable<Integer> {
         String sourceName = source.name(api, manifest);
         JsonNode live = api.get(ObjectKind.CLUSTER, sourceName).orElse(MissingNode.getInstance());
         ObjectNode cluster = manifest != null ? manifest.cluster() : ObjectKind.CLUSTER.newObject(sourceName);
+        String describedName = ObjectKind.nameOf(cluster);
+        String newName = name != null ? name : describedName;
+        if (api.get(ObjectKind.CLUSTER, newName).isPresent()) {
+            throw new IOException("KvCluster " + newName
+                    + " already exists, and a restore always creates a new cluster. Choose another name with --name.");
+        }
+        cluster.withObject("/metadata").put("name", newName);
         if (manifest == null && live.path("spec") instanceof ObjectNode liveSpec) {
             cluster.set("spec", liveSpec.deepCopy().remove(NOT_INHERITED));
+        }
+        ObjectNode spec = cluster.withObject("/spec");
+        layout.applyTo(spec);
+        locateArchive(api, spec, sourceName, live, dependencies);
+        ObjectNode restore = spec.withObject("/bootstrap/restore");
+        source.applyTo(restore, sourceName, api);
+        if (!restore.has("clusterId") && locationIn(restore).equals(locationIn(live.at("/spec/backup")))) {
+            RestoreSource.selectId(restore, live);
+        }
+
+        boolean copy = inheritance.requestsCopy() || !newName.equals(describedName);
+        // A mode stays in force after it was removed from the spec, and a manifest may be older than the cluster.
+        if (live.at("/status/security/clientAuth").asText().equals("Required")
+                && (copy || !spec.path("security").has("clientAuth"))) {
+            spec.withObject("/security").put("clientAuth", "Required");
+        }
+        if (copy) {
+            inheritance.applyToCopy(cluster, dependencies, output.err());
+        } else if (newName.equals(sourceName)) {
+            inheritance.applyToReplacement(cluster, output.err());
+        }
+        if (manifest == null && live.isMissingNode()) {
+            output.err()
+                    .println(
+                            newName
+                                    + " gets the default spec, without the source's access rules. To keep them, restore with --file.");
+        }
+        if (manifest == null) {
             for (String identity : EmptyPrefixRules.remove(live, cluster)) {
                 output.err()
                         .println("Omitted the access rule for " + identity
                                 + ", because its prefixes has no items. Add it to the new cluster with a prefix.");
             }
         }
-        if (name != null) {
-            cluster.withObject("/metadata").put("name", name);
-        }
-        ObjectNode spec = cluster.withObject("/spec");
-        layout.applyTo(spec);
-        // A mode stays in force after it was removed from the spec.
-        if (live.at("/status/security/clientAuth").asText().equals("Required")
-                && !spec.path("security").has("clientAuth")) {
-            spec.withObject("/security").put("clientAuth", "Required");
-        }
+        return cluster;
+    }
+
+    private void locateArchive(
+            KubernetesApi api, ObjectNode spec, String sourceName, JsonNode live, List<ObjectNode> dependencies)
+            throws IOException, InterruptedException {
         ObjectNode restore = spec.withObject("/bootstrap/restore");
         Optional<ObjectNode> given = archive.location(api, dependencies);
         if (given.isPresent()) {
@@ -173,14 +204,7 @@ public final class RestoreCommand implements Callable<Integer> {
                                         : " If it never had backups, nothing can be restored. To enable them, set spec.backup; in local mode, run: kv backup --directory DIR"));
             }
             restore.setAll(location);
-            if (location.equals(liveLocation)
-                    && !restore.has("clusterId")
-                    && live.at("/status/ring/clusterId").isTextual()) {
-                restore.set("clusterId", live.at("/status/ring/clusterId"));
-            }
         }
-        source.applyTo(restore, sourceName, api);
-        return cluster;
     }
 
     private static ObjectNode locationIn(JsonNode backup) {

@@ -7,6 +7,7 @@ import io.kvcluster.client.cli.kubernetes.Names;
 import io.kvcluster.client.cli.kubernetes.ObjectKind;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -14,6 +15,9 @@ import picocli.CommandLine.Parameters;
 
 /** The options that select the source cluster and its recovery point. */
 final class RestoreSource {
+    /** Starts the entries of {@code status.backup.earlierData} that describe other clusters. */
+    private static final String NAMESAKE = "the archive also has cluster ";
+
     @Parameters(
             arity = "0..1",
             paramLabel = "CLUSTER",
@@ -24,7 +28,7 @@ final class RestoreSource {
     @Option(
             names = "--cluster-id",
             paramLabel = "ID",
-            description = "ID of the source, if the archive has several clusters of that name.")
+            description = "ID of the source. Required if the archive has several clusters of that name.")
     private @Nullable String clusterId;
 
     @Option(
@@ -72,6 +76,29 @@ final class RestoreSource {
         }
         Optional<JsonNode> named = backup == null ? Optional.empty() : api.get(ObjectKind.BACKUP, backup);
         return named.isPresent() ? named.get().at("/spec/cluster").asText() : api.onlyCluster();
+    }
+
+    /**
+     * Selects the existing cluster if its archive is known to have no other of its name. Otherwise the restore looks the
+     * name up, and fails if it is ambiguous.
+     *
+     * @throws IOException if the name is known to be ambiguous
+     */
+    static void selectId(ObjectNode restore, JsonNode live) throws IOException {
+        JsonNode id = live.at("/status/ring/clusterId");
+        JsonNode earlierData = live.at("/status/backup/earlierData");
+        List<String> namesakes = earlierData
+                .valueStream()
+                .map(JsonNode::asText)
+                .filter(note -> note.startsWith(NAMESAKE))
+                .toList();
+        if (namesakes.isEmpty() && earlierData.isArray() && id.isTextual()) {
+            restore.set("clusterId", id);
+        } else if (!namesakes.isEmpty() && !restore.has("backup")) {
+            throw new IOException("--cluster-id is required, because several clusters have had the name "
+                    + restore.path("cluster").asText() + ". The existing one is " + id.asText() + "; "
+                    + String.join("; ", namesakes));
+        }
     }
 
     /** Writes the options to {@code spec.bootstrap.restore}. They take precedence over the fields that it has. */
