@@ -12,6 +12,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.ClientRing;
+import io.kvcluster.ring.change.DesiredLink;
 import io.kvcluster.ring.change.LinkChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +31,18 @@ class DrainRequestTest {
         MoveScript staying = promotion ? link.west : link.east;
         MoveScript draining = promotion ? link.east : link.west;
         SimLinkOperator operator = promotion ? link.westLink : link.eastLink;
+        // At the lowest rate, the delivery takes much longer than the exchange of the rings.
+        String address = draining.ring().link().table().getAddress();
+        (promotion ? link.eastLink : link.westLink).setDesired(new DesiredLink(address, SHARED, false, 1 << 10, false));
+        link.deliver();
+        String value = "v".repeat(300);
         List<Key> acknowledged = new ArrayList<>();
 
         staying.operator.install("asks for a drain", LinkChange.requestDrain(staying.ring()));
         for (int i = 0; !operator.reports().isRemoteDrained(); i++) {
-            assertThat(i).as("writes before the drain is complete").isLessThan(2_000);
+            assertThat(i).as("writes before the drain is complete").isLessThan(20_000);
             Key key = Key.of("shared/" + i);
-            if (draining.put(first(draining), key, "v", ConsistencyLevel.ONE) instanceof Outcome.Applied) {
+            if (draining.put(first(draining), key, value, ConsistencyLevel.ONE) instanceof Outcome.Applied) {
                 acknowledged.add(key);
             }
             link.runForMillis(10);
@@ -45,7 +51,7 @@ class DrainRequestTest {
         operator.remove();
         link.deliver();
 
-        assertThat(acknowledged).isNotEmpty().allMatch(key -> get(staying, key).equals(List.of("v")));
+        assertThat(acknowledged).isNotEmpty().allMatch(key -> get(staying, key).equals(List.of(value)));
         assertThat(draining.put(first(draining), Key.of("shared/late"), "v", ConsistencyLevel.ONE))
                 .isInstanceOfSatisfying(
                         Outcome.NotApplied.class,
