@@ -278,6 +278,26 @@ class RestoreCommandTest {
                 .isTrue();
     }
 
+    @Test
+    void aReplacementStatesAllKeysOnlyInTheRulesThatHadThem() throws IOException {
+        Path file = Files.writeString(folder.resolve("shop.yaml"), """
+                apiVersion: kvcluster.io/v1beta1
+                kind: KvCluster
+                metadata: {name: shop}
+                spec:
+                  backup: {s3: {bucket: now}}
+                  security:
+                    access:
+                    - {certificate: all, allow: [Read, Write]}
+                    - {certificate: some, allow: [Read], prefixes: [a/]}
+                    - {certificate: none, allow: [Read], prefixes: null}
+                """);
+
+        assertThat(dryRun("--file=" + file).at("/spec/security/access"))
+                .extracting(rule -> rule.has("allKeys"))
+                .containsExactly(true, false, false);
+    }
+
     private JsonNode dryRun(String... arguments) {
         Kv restore = api.run(Stream.concat(Stream.of("restore", "--dry-run", "-o", "json"), Stream.of(arguments))
                 .toArray(String[]::new));
@@ -308,6 +328,9 @@ class RestoreCommandTest {
 
         assertThat(api.get("kvclusters/new").path("spec").findValuesAsText("certificate"))
                 .containsExactly("ops", "all");
+        assertThat(api.get("kvclusters/new").at("/spec/security/access"))
+                .extracting(rule -> rule.path("allKeys").asBoolean())
+                .containsExactly(false, true);
         assertThat(restore.err()).contains("the access rule for reports", "prefixes has no items");
     }
 }

@@ -28,7 +28,7 @@ final class EmptyPrefixRules {
         for (JsonNode applied : appliedRules(source)) {
             if (applied instanceof ObjectNode rule
                     && rule.path("prefixes").isNull()
-                    && rule.path("allow").valueStream().map(JsonNode::asText).allMatch(RESTRICTABLE::contains)
+                    && isRestrictable(rule)
                     && copy.at(RULES) instanceof ArrayNode rules) {
                 rule.removeNulls();
                 int before = rules.size();
@@ -40,6 +40,25 @@ final class EmptyPrefixRules {
             }
         }
         return identities;
+    }
+
+    /**
+     * Adds {@code allKeys} to the rules that grant every key by omission, because a new cluster rejects that form. Call it
+     * after {@link #remove}. Returns whether a rule was changed.
+     */
+    static boolean stateAllKeys(JsonNode copy) {
+        boolean changed = false;
+        for (JsonNode each : copy.at(RULES)) {
+            if (each instanceof ObjectNode rule && isRestrictable(rule) && !rule.has("prefixes") && !rule.has("allKeys")) {
+                rule.put("allKeys", true);
+                changed = true;
+            }
+        }
+        return changed;
+    }
+
+    private static boolean isRestrictable(JsonNode rule) {
+        return rule.path("allow").valueStream().map(JsonNode::asText).allMatch(RESTRICTABLE::contains);
     }
 
     private static JsonNode appliedRules(JsonNode source) {

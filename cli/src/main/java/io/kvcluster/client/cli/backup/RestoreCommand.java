@@ -175,14 +175,23 @@ public final class RestoreCommand implements Callable<Integer> {
                             newName
                                     + " gets the default spec, without the source's access rules. To keep them, restore with --file.");
         }
-        if (manifest == null) {
-            for (String identity : EmptyPrefixRules.remove(live, cluster)) {
-                output.err()
-                        .println("Omitted the access rule for " + identity
-                                + ", because its prefixes has no items. Add it to the new cluster with a prefix.");
-            }
+        if (describedName.equals(sourceName)) {
+            // A manifest that kubectl has exported carries the annotation itself.
+            translateRules(manifest == null ? live : cluster, cluster);
         }
         return cluster;
+    }
+
+    /** Makes the source's access rules grant the same keys in a new cluster. */
+    private void translateRules(JsonNode original, ObjectNode cluster) {
+        for (String identity : EmptyPrefixRules.remove(original, cluster)) {
+            output.err()
+                    .println("Omitted the access rule for " + identity
+                            + ", because its prefixes has no items. Add it to the new cluster with a prefix.");
+        }
+        if (EmptyPrefixRules.stateAllKeys(cluster)) {
+            output.err().println("Added allKeys: true to the Read and Write rules that have no prefixes.");
+        }
     }
 
     private void locateArchive(
