@@ -52,7 +52,15 @@ public final class PeerProtocol {
     /** Receipts of forwarded puts and deletes, conditions on tombstones, and expiry times in listings. */
     public static final int REPEATED_PUTS = 17;
 
-    public static final int NEWEST = 17;
+    /** Requests that pass through a third store. Older releases would serve such a request themselves. */
+    private static final int RELAYS = 18;
+
+    public static final int NEWEST = 18;
 
     private PeerProtocol() {}
+
+    /** Whether a store can be the sender, the relay or the destination of a relayed request. */
+    public static boolean supportsRelays(int protocol) {
+        return protocol >= RELAYS;
+    }
 }

@@ -212,6 +212,11 @@ record ComponentGauges(
     }
 
     @Override
+    public long relayedRequests() {
+        return core.peers().counters().requestsRelayed.sum();
+    }
+
+    @Override
     public RepairState repair() {
         RepairStatus repair = repairs.status();
         return new RepairState(

@@ -219,7 +219,8 @@ public enum PlantedFault {
     STAMP_ABANDONED_WRITE(patch("replica.KeyChanges", "write.isAbandoned()", "key == null")),
     NEVER_SEAL_EARLY(
             patch("storage.log.Compactor", "if (isWorthSealing(segments, referencedBytes)) {", "if (limit < 0) {")),
-    STEPS_ARE_NOT_RELAYED(patch("transaction.TxnRouter", "step.getRelay() &&", "step == null &&")),
+    STEPS_ARE_NOT_RELAYED(patch("transaction.TxnRouter", "step.getRelay() &&", "step == null &&")
+            .and(patch("peer.Relay", "FORWARD_REQUEST, TXN_STEP,", "FORWARD_REQUEST,"))),
     FINISH_WITHOUT_LOCK_DROPS_WRITES(
             patch("transaction.Participant", "term.log.ring().recoveryEpoch() != 0", "version < 0")),
     READ_LOCKS_ALL_KEYS(patch("coordinator.ReadOnlyTransaction", "(busy.size() == keys.size()", "(passes > 0")),

@@ -637,10 +637,10 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         return servesFrom > 0;
     }
 
-    /** An election has failed, and too few voters are reachable for another. */
+    /** An election has failed, and too few voters are reachable for another. One behind a relay may be leading. */
     boolean lacksVoters() {
         return leaderlessTicks > context.settings().raft().electionTimeoutTicks()
-                && !members.canElect(context.peers()::isUp);
+                && !members.canElect(context.peers()::isUpOrRelayed);
     }
 
     /** Whether this replica leads, or has reached a leader's commit index since it was opened. */

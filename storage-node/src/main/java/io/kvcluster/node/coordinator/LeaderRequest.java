@@ -18,6 +18,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -93,7 +94,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
             }
             return;
         }
-        if (leaderOnly) {
+        if (leaderOnly && !isCutOffFromLeader(ring, leader)) {
             serveLocallyOrRedirect(ring, leader);
             return;
         }
@@ -103,6 +104,19 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         } else {
             forward(ring, target);
         }
+    }
+
+    /** A follower without a link to its leader forgets it, and then cannot name it in a redirect. */
+    private boolean isCutOffFromLeader(Ring ring, @Nullable String leader) {
+        return leader == null
+                && ring.isHolder(execution.partition(), node.storeId())
+                && ring.holders(execution.partition()).stream().anyMatch(this::isRelayed);
+    }
+
+    /** A write at level local takes no relay, because it would not reach this node's replica. */
+    private boolean isRelayed(Member member) {
+        return node.peers().isRelayed(member.getStoreId())
+                && !(execution.level() == ConsistencyLevel.LOCAL && execution.isWrite());
     }
 
     /** While no leader is known, the local attempt triggers an election. */
@@ -125,12 +139,13 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
 
     /**
      * The leader, or each replica in turn if the leader is unknown or down, the warm ones first. A request to a replica
-     * triggers an election, whereas a write to a leader that is down would have an unknown outcome.
+     * triggers an election, whereas a write to a leader that is down would have an unknown outcome. A follower that
+     * knows no leader starts with a replica behind a relay, because it would know of any other.
      */
     private Member target(Ring ring, @Nullable String leader) {
         List<Member> members = ring.holders(execution.partition());
         for (Member member : members) {
-            if (member.getStoreId().equals(leader) && node.peers().isUp(member.getStoreId())) {
+            if (member.getStoreId().equals(leader) && (node.peers().isUp(member.getStoreId()) || isRelayed(member))) {
                 return member;
             }
         }
@@ -139,9 +154,12 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         for (Member member : members) {
             warmFirst.add(node.peers().isWarmingUp(member.getStoreId()) ? warmFirst.size() : warm++, member);
         }
+        if (isCutOffFromLeader(ring, leader)) {
+            warmFirst.sort(Comparator.comparing(member -> !isRelayed(member)));
+        }
         for (int i = 0; i < members.size(); i++) {
             Member member = warmFirst.get((tries + i) % members.size());
-            if (node.peers().isReady(member.getStoreId())) {
+            if (node.peers().isReady(member.getStoreId()) || isRelayed(member)) {
                 return member;
             }
         }

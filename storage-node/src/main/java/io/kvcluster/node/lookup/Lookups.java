@@ -112,7 +112,7 @@ public final class Lookups {
                 : ring.members().stream()
                         .map(Member::getStoreId)
                         .filter(store -> !store.equals(node.storeId())
-                                && node.peers().isUp(store)
+                                && node.peers().isUpOrRelayed(store)
                                 && node.peers().protocol(store) >= PeerProtocol.REDIS)
                         .toList();
         if (peers.isEmpty()) {

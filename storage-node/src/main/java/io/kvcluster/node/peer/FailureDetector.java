@@ -60,7 +60,8 @@ final class FailureDetector {
         links.clockMonitor().compareClocks(peers.all());
         checks = (checks + 1) % CHECKS_PER_HEARTBEAT;
         LocalStoreInfo self = wiring.self();
-        if (checks == 0 || self.diskFull() != diskFull || self.warmingUp() != warmingUp) {
+        boolean routesChanged = links.routes().refresh();
+        if (checks == 0 || routesChanged || self.diskFull() != diskFull || self.warmingUp() != warmingUp) {
             diskFull = self.diskFull();
             warmingUp = self.warmingUp();
             sendHeartbeats();
@@ -94,6 +95,7 @@ final class FailureDetector {
         if (peer.protocol >= PeerProtocol.HEARTBEAT_ECHO) {
             PeerMessage.Builder message = common.toBuilder();
             peer.roundTrip.addTimes(message.getHeartbeatBuilder(), now);
+            links.routes().addTo(message.getHeartbeatBuilder(), peer);
             session.offerSystem(message.build());
         } else {
             PeerMessage.Builder probe = RoundTrip.probe(now);

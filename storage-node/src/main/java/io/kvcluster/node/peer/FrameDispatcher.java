@@ -89,7 +89,7 @@ final class FrameDispatcher {
         List<PeerMessage> requests = List.of();
         boolean separated = rings.isSeparatedFrom(from.storeId);
         for (PeerMessage message : messages) {
-            if (separated && !isGossip(message)) {
+            if ((separated && !isGossip(message)) || isRelayedFromSeparated(message)) {
                 if (isRequest(message)) {
                     session.respond(PeerRejections.excluded(message, rings.table()));
                 }
@@ -147,6 +147,11 @@ final class FrameDispatcher {
             }
         }
         return bytes;
+    }
+
+    /** <b>Must</b>: the relay may not know of the forced recovery yet. */
+    private boolean isRelayedFromSeparated(PeerMessage message) {
+        return !message.getRelayedFrom().isEmpty() && rings.isSeparatedFrom(message.getRelayedFrom());
     }
 
     private static boolean isGossip(PeerMessage message) {

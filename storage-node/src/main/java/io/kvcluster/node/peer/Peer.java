@@ -69,6 +69,11 @@ final class Peer implements ClockPeer {
     /** Whether the peer has sent a malformed message since its foreground link was established. */
     final AtomicBoolean sentMalformedMessage = new AtomicBoolean();
 
+    /** Null if the link works, or no other store reaches the peer. */
+    volatile RelayRoutes.@Nullable Route route;
+
+    RelayRoutes.State relaying = new RelayRoutes.State();
+
     volatile boolean up;
     volatile long sinceMillis;
     volatile boolean everReceived;
@@ -132,6 +137,11 @@ final class Peer implements ClockPeer {
     /** Returns true if any link is open, including a retiring one. */
     boolean hasLink() {
         return isLinked() || foreground.retiring != null || bulk.retiring != null;
+    }
+
+    /** Returns the lowest incarnation and durable LSN that the store may report now. */
+    Handshake.Progress minimumProgress(long nowNanos) {
+        return progress.minimum(hasLink(), nowNanos);
     }
 
     boolean isLinked() {

@@ -13,6 +13,8 @@ public final class PeerCounters {
 
     public final LongAdder requestsTimedOut = new LongAdder();
     public final LongAdder requestsLost = new LongAdder();
+    /** Requests of this node that it addressed to a relay. */
+    public final LongAdder requestsRelayed = new LongAdder();
     /** Frames rejected because their HLC was too far ahead. */
     public final LongAdder framesSkewed = new LongAdder();
     /** Links rejected because of a different cluster, an incompatible protocol or a restored store. */

@@ -4,7 +4,7 @@ import io.kvcluster.proto.peer.PeerStatus;
 
 /** The reason why a request failed: it did not reach the peer, no response arrived, or the peer rejected it. */
 public enum PeerFailure {
-    /** The request definitely did not leave this node, because there was no link or its queue was full. */
+    /** The request definitely did not leave this node or its relay, because there was no link or its queue was full. */
     NOT_SENT,
     /** The link closed, and the request may have been sent. */
     LOST,
@@ -51,6 +51,8 @@ public enum PeerFailure {
             case PEER_BELOW_WATERMARK -> BELOW_WATERMARK;
             case PEER_RECORD_DAMAGED -> RECORD_DAMAGED;
             case PEER_FAILED -> FAILED;
+            case PEER_NOT_RELAYED -> NOT_SENT;
+            case PEER_RELAY_LOST -> LOST;
             case PEER_CANNOT_SAY, PEER_SHUTTING_DOWN, OK, PEER_STATUS_UNSPECIFIED, UNRECOGNIZED -> CANNOT_SAY;
         };
     }

@@ -33,6 +33,7 @@ final class PeerLinks {
     private final LinkDrainer drainer;
     private final RingGossip ringGossip;
     private final LinkRenewals renewals;
+    private final RelayRoutes routes;
     private boolean stopped;
 
     PeerLinks(
@@ -53,6 +54,7 @@ final class PeerLinks {
         this.drainer = new LinkDrainer(wiring, peers, pendingByLoop);
         this.ringGossip = new RingGossip(wiring);
         this.renewals = new LinkRenewals(config, wiring, peers, this, counters);
+        this.routes = new RelayRoutes(config, wiring, peers);
     }
 
     FrameDispatcher dispatcher() {
@@ -65,6 +67,10 @@ final class PeerLinks {
 
     LinkRenewals renewals() {
         return renewals;
+    }
+
+    RelayRoutes routes() {
+        return routes;
     }
 
     PendingLinks pending() {
@@ -184,7 +190,7 @@ final class PeerLinks {
     private Handshake.Progress minimumProgress(@Nullable Peer peer) {
         return peer == null
                 ? Handshake.Progress.UNKNOWN
-                : peer.progress.minimum(peer.hasLink(), wiring.clock().nanos());
+                : peer.minimumProgress(wiring.clock().nanos());
     }
 
     private void acceptHello(LinkSession session, Hello hello, @Nullable Peer knownPeer) {
@@ -242,6 +248,7 @@ final class PeerLinks {
             peer.ringEpochSent = 0;
             peer.ringEpochRequested = 0;
             peer.roundTrip.onNewLink();
+            routes.onNewLink(peer, session);
             peer.linkError = "";
             peer.linkAttempted = true;
             peer.loggedLinkErrors.clear();
@@ -337,6 +344,7 @@ final class PeerLinks {
                 peer.ringEpoch = heartbeat.getRingEpoch();
                 peer.ringHash = heartbeat.getRingHash();
                 markUp(peer);
+                routes.onHeartbeat(peer, heartbeat);
                 ringGossip.syncRing(session, peer);
                 if (heartbeat.getLeaving()) {
                     onPeerShutdown(peer);

@@ -97,12 +97,34 @@ public final class PeerNetwork implements Peers {
             String storeId, PeerMessage.Builder request, Loop loop, long deadlineNanos, PeerResponseListener listener) {
         PendingRequests table = pendingRequestsOf(loop);
         Peer peer = findUsablePeer(storeId);
+        RelayRoutes.Route route = openRoute(peer);
         LinkSession session = peer == null ? null : peer.foreground.established;
-        if (peer == null || session == null) {
+        if (route != null
+                && Relay.mayCarry(request.getBodyCase())
+                && request.getRelayedFrom().isEmpty()) {
+            counters.requestsRelayed.increment();
+            table.send(
+                    route.session(),
+                    request.setRelayTo(storeId),
+                    route.relay().maxMessageBytes(),
+                    deadlineNanos,
+                    listener);
+            request.clearRelayTo(); // the caller may send the builder to another store
+        } else if (peer == null || session == null) {
             table.failNotSent(listener);
         } else {
             table.send(session, request, peer.maxMessageBytes(), deadlineNanos, listener);
         }
+    }
+
+    private RelayRoutes.@Nullable Route openRoute(@Nullable Peer peer) {
+        RelayRoutes.Route route = peer == null ? null : peer.route;
+        return route != null && route.isOpen() && !wiring.rings().isSeparatedFrom(route.relay().storeId) ? route : null;
+    }
+
+    @Override
+    public boolean isRelayed(String storeId) {
+        return openRoute(findUsablePeer(storeId)) != null;
     }
 
     @Override
@@ -257,7 +279,8 @@ public final class PeerNetwork implements Peers {
     @Override
     public int protocol(String storeId) {
         Peer peer = peers.find(storeId);
-        return peer == null ? 0 : peer.protocol;
+        RelayRoutes.Route route = openRoute(peer);
+        return route != null ? route.protocol() : peer == null ? 0 : peer.protocol;
     }
 
     @Override

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 public interface Peers {
     /**
      * Sends a request on the foreground lane. The listener is called exactly once, on {@code loop}, after this method
-     * has returned and at most 20 ms after {@code deadlineNanos} (on the node's monotonic clock).
+     * has returned and at most 20 ms after {@code deadlineNanos} (on the node's monotonic clock). Some requests pass
+     * through another store if this one {@link #isRelayed}.
      *
      * @param request must have its epoch, partition and body set; this method sets the ID and the deadline
      * @param loop the calling loop, which must be a registered request loop
@@ -50,6 +51,19 @@ public interface Peers {
      * PeerConfig#suspectAfter}. Thread-safe.
      */
     boolean isUp(String storeId);
+
+    /**
+     * Returns true if the link to the store does not work, but another store passes requests on to it: forwarded
+     * operations, steps of transactions, lookups and key searches. Thread-safe.
+     */
+    default boolean isRelayed(String storeId) {
+        return false;
+    }
+
+    /** Returns true if the requests that {@link #isRelayed} lists can reach the store. Thread-safe. */
+    default boolean isUpOrRelayed(String storeId) {
+        return isUp(storeId) || isRelayed(storeId);
+    }
 
     /**
      * Returns true if the store serves clients, according to its last heartbeat. A stopping node reports false.

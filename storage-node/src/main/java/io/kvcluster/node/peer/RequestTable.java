@@ -74,8 +74,11 @@ public final class RequestTable implements PeerRequestHandler {
             Service nodeService = nodeServices.get(message.getBodyCase());
             int partition = request.partition();
             if (!reserve(request)) {
-                setup.overloaded().run();
-                request.reject(PeerStatus.PEER_OVERLOADED);
+                rejectAsOverloaded(request);
+            } else if (!message.getRelayTo().isEmpty()) {
+                if (!Relay.tryStart(setup.node(), request)) {
+                    rejectAsOverloaded(request);
+                }
             } else if (nodeService != null) {
                 serve(nodeService, request);
             } else if (Integer.compareUnsigned(partition, setup.partitions()) >= 0) {
@@ -96,6 +99,11 @@ public final class RequestTable implements PeerRequestHandler {
                 post(setup.node().loops().get(loop), batch);
             }
         }
+    }
+
+    private void rejectAsOverloaded(PeerRequest request) {
+        setup.overloaded().run();
+        request.reject(PeerStatus.PEER_OVERLOADED);
     }
 
     /** Charges a request that can carry values. A forwarded one is new work, so it leaves memory for the writes that it causes. */

@@ -6,6 +6,8 @@
  * {@link io.kvcluster.node.peer.PeerNetwork} is the entry point; other packages use it through {@link
  * io.kvcluster.node.peer.Peers}.
  *
+ * <p>If a link does not work, {@code RelayRoutes} finds a third store through which some requests pass (ADR 59).
+ *
  * <p>Threading: the peer loop owns link state, handshakes and failure detection. Transport threads read and write
  * frames. Each core loop owns its pending requests. A request ID contains the number of the sending loop, so responses
  * reach that loop without a shared table.

@@ -80,6 +80,11 @@ final class GaugeMetrics {
                 "kvstore_unreadable_messages_total",
                 "Peer messages that could not be parsed and were treated as rejections",
                 node::unreadableMessages);
+        counter(
+                registry,
+                "kvstore_peer_requests_relayed_total",
+                "Requests sent through another member because the link to their destination is down",
+                node::relayedRequests);
         repair(node, registry);
         groups(node, registry);
         feed(node, registry);

@@ -55,6 +55,9 @@ public interface NodeGauges {
     /** Counts unparsable peer messages since startup. */
     long unreadableMessages();
 
+    /** Counts the requests that this node has sent through a relay since startup. */
+    long relayedRequests();
+
     /** Counts the other members of the ring. */
     int peers();
 

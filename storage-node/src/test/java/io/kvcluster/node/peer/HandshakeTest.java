@@ -182,10 +182,10 @@ class HandshakeTest {
 
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
-        assertThat(handshakeResult(hello().setProtocolMin(18).setProtocolMax(19)))
-                .contains("x supports 18..19", "1..17");
+        assertThat(handshakeResult(hello().setProtocolMin(19).setProtocolMax(20)))
+                .contains("x supports 19..20", "1..18");
         assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(18)))
+        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(19)))
                 .isEqualTo("welcome");
     }
 

@@ -131,6 +131,8 @@ public final class PeerCluster {
         final List<PeerMessage> requests = new ArrayList<>();
         final List<Integer> requestBatches = new ArrayList<>();
         boolean responding = true;
+        /** The store IDs that a forced recovery has excluded. */
+        final List<String> excluded = new ArrayList<>();
 
         /** Replaces the fixture's own responses. */
         PeerRequestHandler handler;
@@ -247,6 +249,11 @@ public final class PeerCluster {
         @Override
         public RingTable table() {
             return ring;
+        }
+
+        @Override
+        public boolean isSeparatedFrom(String other) {
+            return excluded.contains(other);
         }
 
         @Override

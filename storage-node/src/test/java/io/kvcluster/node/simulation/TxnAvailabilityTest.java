@@ -43,6 +43,11 @@ class TxnAvailabilityTest {
                 .isInstanceOf(Outcome.Read.class);
         assertThat(counter(script.outcome(home, command(home, two.transfer(), 2_000))))
                 .isEqualTo(8);
+        assertThat(counter(script.outcome(participant, command(participant, two.transfer(), 2_000))))
+                .isEqualTo(7);
+
+        script.cut(participant, List.of(third));
+        two.runForMillis(2_000);
         assertThat(script.outcome(participant, command(participant, two.transfer(), 500)))
                 .isInstanceOfSatisfying(
                         Outcome.NotApplied.class,

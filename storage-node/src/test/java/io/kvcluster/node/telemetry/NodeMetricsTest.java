@@ -154,6 +154,7 @@ class NodeMetricsTest {
                 .contains("kvstore_disk_total_bytes 400.0")
                 .contains("kvstore_disk_full 0.0")
                 .contains("kvstore_unreadable_messages_total 12.0")
+                .contains("kvstore_peer_requests_relayed_total 14.0")
                 .contains("kvstore_peers 2.0")
                 .contains("kvstore_peers_up 1.0")
                 .contains("kvstore_peer_round_trip_seconds{peer=\"demo-1\"} 0.05")
@@ -339,6 +340,11 @@ class NodeMetricsTest {
         @Override
         public long unreadableMessages() {
             return 12;
+        }
+
+        @Override
+        public long relayedRequests() {
+            return 14;
         }
 
         @Override
