@@ -157,7 +157,7 @@ final class TxnRouter {
             String first = null;
             for (Member holder : holders) {
                 String store = holder.getStoreId();
-                if (!tried.contains(store) && node.peers().isUp(store)) {
+                if (!tried.contains(store) && node.peers().isUpOrRelayed(store)) {
                     if (store.equals(preferred)) {
                         return store;
                     }
