@@ -11,11 +11,13 @@ import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a command to the nearest warm replica when this node does not hold the partition. There is at most one hop.
- * Reads fail over to the next replica. A write that may have arrived does not, because it would get a second dot.
+ * Forwards a command to the nearest warm replica when this node does not hold the partition, or cannot coordinate the
+ * command itself (ADR 59). The receiver never forwards it to another coordinator. Reads, and writes that a replica has
+ * refused, fail over to the next replica. A write that may have arrived does not, because it would get a second dot.
  */
 final class Forward {
     private final Execution execution;
@@ -27,6 +29,8 @@ final class Forward {
     private int untried;
     /** The last refusal. A replica that refuses has not applied the command. */
     private @Nullable PeerFailure refusal;
+    /** The error of the last replica that could not coordinate the command. */
+    private Outcome.@Nullable NotApplied declined;
 
     Forward(Execution execution, Ring ring, ReplicaSet.NodeServices node) {
         this.execution = execution;
@@ -46,22 +50,57 @@ final class Forward {
         sendTo(replicas.get(next));
     }
 
-    /** The untried replicas that are ready, otherwise those that are up but may be stopping, otherwise all. */
+    /** Continues with the other replicas that may do better, or ends with this error if there are none. */
+    void startAfter(Outcome.NotApplied error) {
+        declined = error;
+        untried =
+                untried(store -> !store.equals(node.storeId()) && node.peers().isUpOrRelayed(store) && hasSpace(store));
+        start();
+    }
+
+    /**
+     * The untried replicas that are ready and have space. Otherwise those that are reachable but may be stopping,
+     * preferably with space. Otherwise all.
+     */
     private int candidates() {
-        int ready = 0;
-        int up = 0;
+        int ready = untried(store -> node.peers().isReady(store) && hasSpace(store));
+        if (ready != 0) {
+            return ready;
+        }
+        int reachable = untried(node.peers()::isUpOrRelayed);
+        int withSpace = reachable & untried(this::hasSpace);
+        return withSpace != 0 ? withSpace : reachable != 0 ? reachable : untried;
+    }
+
+    private int untried(Predicate<String> selected) {
+        int found = 0;
         for (int replica = 0; replica < replicas.size(); replica++) {
-            String storeId = replicas.get(replica).getStoreId();
-            if (node.peers().isReady(storeId)) {
-                ready |= untried & 1 << replica;
-            } else if (node.peers().isUp(storeId)) {
-                up |= untried & 1 << replica;
+            if (selected.test(replicas.get(replica).getStoreId())) {
+                found |= untried & 1 << replica;
             }
         }
-        return ready != 0 ? ready : up != 0 ? up : untried;
+        return found;
+    }
+
+    private boolean hasSpace(String storeId) {
+        return !(execution.command() instanceof Command.Put && node.peers().isDiskFull(storeId));
+    }
+
+    /** Whether the cause may be the coordinator's own disk, replica or links. */
+    private boolean mayBeServedElsewhere(Outcome.NotApplied error) {
+        return error.retryable()
+                && switch (error.reason()) {
+                    case DISK_FULL, CANNOT_SAY -> true;
+                    case NOT_ENOUGH_REPLICAS ->
+                        replicas.stream().map(Member::getStoreId).allMatch(node.peers()::isUpOrRelayed);
+                    default -> false;
+                };
     }
 
     private Outcome noReplicaAvailable() {
+        if (declined != null) {
+            return declined;
+        }
         String all = "none of the " + replicas.size() + " replicas of the key ";
         return refusal == null
                 ? new Outcome.NotApplied(Reason.NOT_ENOUGH_REPLICAS, true, all + "can be reached")
@@ -84,7 +123,7 @@ final class Forward {
                         new PeerResponseListener() {
                             @Override
                             public void onResponse(PeerMessage response) {
-                                execution.complete(atRequestedLevel(ForwardCodec.decode(response.getForwardAnswer())));
+                                handleOutcome(ForwardCodec.decode(response.getForwardAnswer()));
                             }
 
                             @Override
@@ -103,6 +142,14 @@ final class Forward {
         return execution.level() == ConsistencyLevel.STRONG
                 ? command.withRequest(command.request().withLevel(ConsistencyLevel.QUORUM))
                 : command;
+    }
+
+    private void handleOutcome(Outcome outcome) {
+        if (outcome instanceof Outcome.NotApplied error && mayBeServedElsewhere(error)) {
+            startAfter(error);
+        } else {
+            execution.complete(atRequestedLevel(outcome));
+        }
     }
 
     private Outcome atRequestedLevel(Outcome outcome) {

@@ -102,11 +102,33 @@ abstract class Operation {
         }
     }
 
-    /** Too few replicas are up for the level. That does not matter for a key that the Raft group owns, which needs only a majority. */
-    final void refuseUnlessOwned(Outcome tooFewReplicas) {
+    /**
+     * Lets another replica coordinate the command. The error stands if none can, and for a command that is bound to this
+     * node. Allowed only if nothing that was sent can still take effect.
+     *
+     * <p><b>Must</b>: a forwarded command is not passed on, or it could circle. Its sender tries the next replica.
+     */
+    final void passOn(Outcome.NotApplied error) {
+        if (execution.command().request().forwarded()
+                || level == ConsistencyLevel.LOCAL
+                || execution.recordRead() != null) {
+            finish(error);
+        } else if (!finished) {
+            close();
+            new Forward(execution, replicaSet.ring(), replicaSet.node()).startAfter(error);
+        }
+    }
+
+    /**
+     * Too few replicas are up for the level. That does not matter for a key that the Raft group owns, which needs only a
+     * majority. If one of them only lacks a link to this node, another replica may reach enough.
+     */
+    final void refuseUnlessOwned(Outcome.NotApplied tooFewReplicas) {
         RecordMeta meta = replicaSet.local().stateMachine().visibleMeta(key);
         if (meta != null && meta.ownership() == KeyOwnership.OWNED && !execution.isOwned()) {
             redirectToLeader();
+        } else if (replicaSet.isAnyRelayed()) {
+            passOn(tooFewReplicas);
         } else {
             finish(tooFewReplicas);
         }

@@ -128,7 +128,9 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
                 redirectToLeader();
                 return;
             }
-            if (!isStale(why) || !restartIfRingChanged()) {
+            if (canOthersWriteInstead(why)) {
+                passOn(notApplied(why));
+            } else if (!isStale(why) || !restartIfRingChanged()) {
                 finish(notApplied(why));
             }
             return;
@@ -142,6 +144,12 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
         } else if (why == Refusal.DISK_FULL) {
             fullReplicas |= 1 << replicaSet.self();
         }
+    }
+
+    /** Whether only this replica has the obstacle, and the level can do without it. Passing on would spread an overload. */
+    private boolean canOthersWriteInstead(Refusal why) {
+        return (why == Refusal.DISK_FULL || why == Refusal.CANNOT_SAY || why == Refusal.RECOVERING)
+                && isQuorum(replicaSet.otherWritersExcept(write.value() == null ? 0 : replicaSet.fullPeers()));
     }
 
     // --- 2. send the record to the other replicas, retrying until the operation completes

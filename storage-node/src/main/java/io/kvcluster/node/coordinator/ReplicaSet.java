@@ -146,6 +146,11 @@ record ReplicaSet(
         return replica == self || node.peers().isUp(storeId(replica));
     }
 
+    /** See {@link Peers#isRelayed}. */
+    boolean isAnyRelayed() {
+        return replicas.stream().map(Member::getStoreId).anyMatch(node.peers()::isRelayed);
+    }
+
     /** See {@link Proximity#preferred}. */
     int preferred(int candidates, int first) {
         return Proximity.preferred(node.peers(), replicas, candidates, first);
@@ -162,9 +167,19 @@ record ReplicaSet(
 
     /** Counts the live replicas that are not in the bit mask. */
     JointQuorum.Tally liveWritersExcept(int excluded) {
+        return count(excluded, false);
+    }
+
+    /** Counts the other replicas that are not in the bit mask, and that another coordinator may reach. */
+    JointQuorum.Tally otherWritersExcept(int excluded) {
+        return count(excluded | 1 << self, true);
+    }
+
+    private JointQuorum.Tally count(int excluded, boolean withRelayed) {
         JointQuorum.Tally up = new JointQuorum.Tally(this);
         for (int i = 0; i < replicas.size(); i++) {
-            if ((excluded & 1 << i) == 0 && isUp(i)) {
+            if ((excluded & 1 << i) == 0
+                    && (isUp(i) || (withRelayed && node.peers().isRelayed(storeId(i))))) {
                 up.add(i);
             }
         }
@@ -195,7 +210,7 @@ record ReplicaSet(
         return new Outcome.ServingInfo(node.name(), level, answered, ring.epoch());
     }
 
-    Outcome notEnoughReplicas(int needed, String action) {
+    Outcome.NotApplied notEnoughReplicas(int needed, String action) {
         int up = liveReaders();
         String present = up < needed
                 ? "but only " + up + (up == 1 ? " is up" : " are up")

@@ -43,7 +43,9 @@ class TwoDisksFullTest {
             long before = strong.nowMillis();
             List<SimMachine> coordinators = write == 0 ? strong.replicas() : List.of(strong.leader());
             for (SimMachine machine : needsOneDisk ? script.othersThan(free) : coordinators) {
-                refused(script.put(machine, key, VALUE, level), Reason.DISK_FULL);
+                if (!needsOneDisk || level == ConsistencyLevel.LOCAL) {
+                    refused(script.put(machine, key, VALUE, level), Reason.DISK_FULL);
+                }
                 refused(script.putIfVersion(machine, key, VALUE, 0), Reason.DISK_FULL);
             }
             assertThat(strong.nowMillis() - before)
@@ -51,7 +53,9 @@ class TwoDisksFullTest {
                     .isLessThan(500);
             assertThat(script.get(free, key, ConsistencyLevel.ALL)).isEmpty();
             if (needsOneDisk) {
-                applied(script.put(free, key, VALUE, level));
+                for (SimMachine machine : level == ConsistencyLevel.ONE ? coordinators : List.of(free)) {
+                    applied(script.put(machine, key, VALUE, level));
+                }
             }
             applied(script.delete(strong.leader(), key, level));
         }
