@@ -128,15 +128,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The volume of node {{ $labels.namespace }}/{{ $labels.pod }} has less than 15% free space"
-          description: "Increase spec.storage.size before the node starts rejecting writes."
+          description: "Increase spec.storage.size before the node stops storing new values."
           runbook_url: "docs/reference/alerts.md#kvdiskalmostfull"
       - alert: KvDiskFull
         expr: kvstore_disk_full > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} is rejecting writes because its volume is full"
-          description: "Reads and deletes still work, and writes resume automatically when space is available. Increase spec.storage.size or delete data."
+          summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} stores no new values because its volume is full"
+          description: "Puts fail once too few replicas have space. Reads and deletes still work. Increase spec.storage.size or delete data."
           runbook_url: "docs/reference/alerts.md#kvdiskfull"
       - alert: KvSlowFsync
         expr: histogram_quantile(0.99, sum by (le, namespace, cluster, pod) (rate(kvstore_log_fsync_seconds_bucket[5m]))) > 0.5

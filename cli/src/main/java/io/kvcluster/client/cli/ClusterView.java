@@ -55,11 +55,6 @@ record ClusterView(Ring ring, List<NodeView> nodes, String reportedBy) {
                 .toList();
     }
 
-    /** Whether a node with a full disk can be asked to coordinate a leaderless put, which it must first store itself. */
-    boolean refusesLeaderlessPuts() {
-        return !fullDisks().isEmpty() && count(partition -> !ring.hasSingleLeader(partition)) > 0;
-    }
-
     /** Returns the number of partitions in which full disks leave too few replicas for a quorum write. */
     long withoutSpace() {
         List<String> full = fullDisks();

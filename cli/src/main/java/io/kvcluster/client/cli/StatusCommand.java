@@ -167,18 +167,15 @@ final class StatusCommand implements Callable<Integer> {
                     .string("@|red,bold " + cluster.withoutSpace()
                             + " partitions refuse puts because disks are full; reads and deletes work|@");
         }
-        String except = cluster.refusesLeaderlessPuts()
-                ? ", except leaderless puts through " + String.join(", ", cluster.fullDisks())
-                : "";
         if (cluster.degraded() > 0) {
             return output.ansi()
-                    .string("@|yellow all served at quorum" + except + "; " + cluster.degraded()
+                    .string("@|yellow all served at quorum; " + cluster.degraded()
                             + " partitions have a replica that is down|@");
         }
         return output.ansi()
                 .string(
-                        except.isEmpty()
+                        cluster.fullDisks().isEmpty()
                                 ? "@|green all served, all replicas up|@"
-                                : "@|yellow all served" + except + "|@");
+                                : "@|yellow all served at quorum; replicas with a full disk miss new values|@");
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code kv status} fails, and puts name the cause, while full disks prevent writes. */
+/** Every node serves puts with one full disk. {@code kv status} fails, and puts name the cause, once full disks prevent writes. */
 @Scenario
 @Tag(Ability.NEEDS_FULL_DISK)
 @Tag(Scenario.LENGTHY)
@@ -36,7 +36,15 @@ final class FullDiskStatusE2E {
         try {
             target.fillDisk(pods.get(0));
             awaitStatus(cluster, 0, "full: " + pods.get(0));
-            awaitStatus(cluster, 0, "all served, except leaderless puts through " + pods.get(0));
+            awaitStatus(cluster, 0, "all served at quorum; replicas with a full disk miss new values");
+            for (NodeClient node : cluster.nodes()) {
+                for (String level : List.of("one", "eventual", "quorum")) {
+                    NodeClient.Response put = node.put("served", "value", "consistency=" + level);
+                    assertThat(put.status())
+                            .as("put at %s through %s: %s", level, node.name(), put)
+                            .isEqualTo(200);
+                }
+            }
             target.fillDisk(pods.get(1));
             awaitStatus(cluster, 1, "8 partitions refuse puts");
             for (NodeClient node : cluster.nodes()) {

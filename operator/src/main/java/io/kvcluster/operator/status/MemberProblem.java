@@ -22,7 +22,7 @@ enum MemberProblem {
             "check network policies and connectivity between the pods on the peer port"),
     DISK_FULL(
             "DiskFull",
-            "the disk is full and puts are refused",
+            "the disk is full and stores no new values",
             "delete keys, or increase spec.storage.size if the StorageClass allows expansion. Receipts of idempotency keys (kvstore_receipt_bytes) are freed only after spec.idempotencyPeriod"),
     SUSPECT(
             "ReplicasSuspect",
