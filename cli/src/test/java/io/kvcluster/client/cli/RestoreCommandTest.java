@@ -289,13 +289,14 @@ class RestoreCommandTest {
                   security:
                     access:
                     - {certificate: all, allow: [Read, Write]}
+                    - {certificate: ops, allow: [Read, Admin]}
                     - {certificate: some, allow: [Read], prefixes: [a/]}
                     - {certificate: none, allow: [Read], prefixes: null}
                 """);
 
         assertThat(dryRun("--file=" + file).at("/spec/security/access"))
                 .extracting(rule -> rule.has("allKeys"))
-                .containsExactly(true, false, false);
+                .containsExactly(true, true, false, false);
     }
 
     private JsonNode dryRun(String... arguments) {

@@ -9,6 +9,7 @@ import io.kvcluster.client.cli.common.Output;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The access rules whose manifest had {@code prefixes:} without items. The stored spec lacks the field, so in a copy of it they
@@ -28,7 +29,7 @@ final class EmptyPrefixRules {
         for (JsonNode applied : appliedRules(source)) {
             if (applied instanceof ObjectNode rule
                     && rule.path("prefixes").isNull()
-                    && isRestrictable(rule)
+                    && permissions(rule).allMatch(RESTRICTABLE::contains)
                     && copy.at(RULES) instanceof ArrayNode rules) {
                 rule.removeNulls();
                 int before = rules.size();
@@ -49,7 +50,10 @@ final class EmptyPrefixRules {
     static boolean stateAllKeys(JsonNode copy) {
         boolean changed = false;
         for (JsonNode each : copy.at(RULES)) {
-            if (each instanceof ObjectNode rule && isRestrictable(rule) && !rule.has("prefixes") && !rule.has("allKeys")) {
+            if (each instanceof ObjectNode rule
+                    && permissions(rule).anyMatch(RESTRICTABLE::contains)
+                    && !rule.has("prefixes")
+                    && !rule.has("allKeys")) {
                 rule.put("allKeys", true);
                 changed = true;
             }
@@ -57,8 +61,8 @@ final class EmptyPrefixRules {
         return changed;
     }
 
-    private static boolean isRestrictable(JsonNode rule) {
-        return rule.path("allow").valueStream().map(JsonNode::asText).allMatch(RESTRICTABLE::contains);
+    private static Stream<String> permissions(JsonNode rule) {
+        return rule.path("allow").valueStream().map(JsonNode::asText);
     }
 
     private static JsonNode appliedRules(JsonNode source) {
