@@ -76,15 +76,18 @@ public final class Invocation {
         if (command == null) {
             throw unknown("command '" + (arguments.isEmpty() ? "" : quote(arguments.getFirst())) + "'");
         }
-        if (command.keys() == RedisCommand.Keys.SECOND
-                && arguments.size() > 1
-                && !word(arguments.get(1)).equals("usage")) {
+        if (command.keys() == RedisCommand.Keys.SECOND && !hasSupportedSubcommand(arguments)) {
             throw unknownSubcommand(command, arguments);
         }
         if (!command.accepts(arguments.size())) {
             throw ReplyException.arity(command.name());
         }
         return new Invocation(command, database, arguments);
+    }
+
+    /** For MEMORY. A missing subcommand is an error of arity instead. */
+    static boolean hasSupportedSubcommand(List<byte[]> arguments) {
+        return arguments.size() == 1 || word(arguments.get(1)).equals("usage");
     }
 
     private static ReplyException unknown(String what) {

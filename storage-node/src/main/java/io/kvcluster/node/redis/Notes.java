@@ -38,10 +38,10 @@ public final class Notes {
     /** The deferred keys that a complete run has deleted. */
     public final Set<Key> deleted = new LinkedHashSet<>();
 
-    /** The commands that a script has called in vain. It may have caught the error. */
+    /** The commands that a script has called in vain. Only a leader of release 1.0.0 lets it continue and reports them. */
     public final Set<String> unsupported = new LinkedHashSet<>();
 
-    /** The first error of a script's command that has exceeded a limit. The script may have caught it too. */
+    /** Likewise, the first error of a script's command that has exceeded a limit. */
     public @Nullable String limit;
 
     /** What TIME has returned in a run that lacked a key. */
@@ -84,10 +84,6 @@ public final class Notes {
         }
         if (isComplete()) {
             deleted.forEach(key -> results.add(note(DELETED, key.bytes())));
-            unsupported.forEach(name -> results.add(note(UNSUPPORTED, name.getBytes(ISO_8859_1))));
-            if (limit != null) {
-                results.add(note(LIMIT, limit.getBytes(ISO_8859_1)));
-            }
         } else {
             unused.forEach(key -> results.add(note(UNUSED, key.bytes())));
             patterns.forEach(pattern -> results.add(note(PATTERN, pattern.getBytes(ISO_8859_1))));

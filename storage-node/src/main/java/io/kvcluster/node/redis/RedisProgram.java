@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Commands that take effect together. An error reply is a result like any other, and keeps the earlier writes. Immutable. */
+/**
+ * Commands that take effect together. An error that Redis would have too is a result like any other, and keeps the earlier
+ * writes. Immutable.
+ */
 public final class RedisProgram implements Program {
     /** The encoded replies of one transaction. The largest hash fits. */
     static final int REPLY_BYTES = 3 << 20;

@@ -3,6 +3,7 @@ package io.kvcluster.node.redis;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -71,6 +72,12 @@ public final class Refusals {
 
     /** @param error is logged for the first refusal of its kind, unless the command is unsupported */
     public void record(String name, Cause cause, String error, long nowNanos) {
+        // A script that has called an unsupported command fails like one that has exceeded a limit.
+        Optional<String> ofScript = cause == Cause.LIMIT ? Scripts.unsupportedCommand(error) : Optional.empty();
+        count(ofScript.orElse(name), ofScript.isPresent() ? Cause.UNSUPPORTED : cause, error, nowNanos);
+    }
+
+    private void count(String name, Cause cause, String error, long nowNanos) {
         if (cause == Cause.UNSUPPORTED && (PROBES.contains(name) || OTHER_PROTOCOLS.contains(name))) {
             return;
         }

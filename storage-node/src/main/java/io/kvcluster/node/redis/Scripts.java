@@ -7,7 +7,9 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.redis.lua.Interpreter;
 import io.kvcluster.node.redis.lua.ScriptLimitException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** EVAL, and the commands that a script calls. */
@@ -15,7 +17,8 @@ public final class Scripts {
     public static final int SOURCE_BYTES = 64 << 10;
     public static final String COMPILE_ERROR = Interpreter.COMPILE_ERROR;
 
-    private static final int MAX_UNSUPPORTED = 4;
+    private static final String CALLS_UNSUPPORTED = "the script calls the unsupported command '";
+    private static final Pattern UNSUPPORTED_NAME = Pattern.compile(CALLS_UNSUPPORTED + "([^']*)");
     private static final Pattern NO_WRITES = Pattern.compile("#!lua.*no-writes");
 
     private Scripts() {}
@@ -65,31 +68,31 @@ public final class Scripts {
                 && NO_WRITES.matcher(new String(source, ISO_8859_1)).lookingAt();
     }
 
-    private static void noteUnsupported(String name, Workspace data) {
-        if (data.scripts().notes.unsupported.size() < MAX_UNSUPPORTED) {
-            data.scripts().notes.unsupported.add(name);
-        }
+    /** <b>Must</b>: a script cannot catch it. Its other writes would otherwise look like a complete operation. */
+    private static Workspace.Abort unsupported(String command) {
+        return new Workspace.Abort(
+                Reason.INVALID_OPERATION,
+                CALLS_UNSUPPORTED + command + "'; kvcluster supports the commands in " + CommandTable.REFERENCE);
+    }
+
+    /** Returns the command if the error is that of {@link #unsupported}. Only its text reaches the client's node. */
+    static Optional<String> unsupportedCommand(String error) {
+        Matcher name = UNSUPPORTED_NAME.matcher(error);
+        return name.find() ? Optional.of(name.group(1)) : Optional.empty();
     }
 
     private static Reply call(boolean mayWrite, List<byte[]> arguments, Workspace data) {
         RedisCommand command = CommandTable.find(arguments.getFirst());
-        boolean lists = command != null
-                && Set.of("keys", "scan").contains(command.name())
-                && data.scripts().canList();
-        boolean callable = command != null
-                && command.isPure()
-                && !command.isScript()
-                && command.group() != RedisCommand.Group.TRANSACTIONS;
-        if (!callable && !lists) {
-            noteUnsupported(
-                    command == null ? Invocation.word(arguments.getFirst()) : command.name() + " in script", data);
-        }
         if (command == null) {
-            return new Reply.Error("ERR Unknown command called from script: '" + Invocation.quote(arguments.getFirst())
-                    + "'; kvcluster supports the commands in " + CommandTable.REFERENCE);
+            throw unsupported(Invocation.word(arguments.getFirst()));
         }
-        if (!callable && !lists) {
-            return new Reply.Error("ERR This Redis command is not allowed from script: '" + command.name() + "'");
+        boolean lists = Set.of("keys", "scan").contains(command.name())
+                && data.scripts().canList();
+        if (!lists && (!command.isPure() || command.isScript() || command.group() == RedisCommand.Group.TRANSACTIONS)) {
+            throw unsupported(command.name() + " in script");
+        }
+        if (command.keys() == RedisCommand.Keys.SECOND && !Invocation.hasSupportedSubcommand(arguments)) {
+            throw unsupported(command.name() + " " + Invocation.word(arguments.get(1)));
         }
         if (!command.accepts(arguments.size())) {
             return new Reply.Error("ERR Wrong number of args calling command from script");
@@ -97,12 +100,21 @@ public final class Scripts {
         if (command.use().writes() && !mayWrite) {
             return new Reply.Error("ERR Write commands are not allowed from read-only scripts.");
         }
+        Invocation call = parse(arguments, data);
+        data.scripts().use(call);
         try {
-            Invocation call = Invocation.of(data.database, arguments);
-            data.scripts().use(call);
             return lists ? list(call, data) : call.run(data);
         } catch (ReplyException invalid) {
             return data.replyTo(invalid);
+        }
+    }
+
+    /** Only a reserved key or a limit is left to fail, and Redis has neither. */
+    private static Invocation parse(List<byte[]> arguments, Workspace data) {
+        try {
+            return Invocation.of(data.database, arguments);
+        } catch (ReplyException refused) {
+            throw new Workspace.Abort(refused);
         }
     }
 
@@ -114,8 +126,7 @@ public final class Scripts {
         ScanOptions.cursor(call.argument(1));
         ScanOptions options = ScanOptions.of(call, 2);
         if (!options.type().isEmpty()) {
-            noteUnsupported("scan type in script", data);
-            throw new ReplyException("ERR SCAN in a script does not support TYPE; call TYPE for each key");
+            throw unsupported("scan type in script");
         }
         return Reply.array(Reply.of("0"), names(options.pattern(), data));
     }

@@ -30,6 +30,7 @@ final class Workspace {
 
     private final Discovery discovery;
     private final @Nullable ScriptKeys scripts;
+    private final boolean isSingleCommand;
     private final Map<Key, Value> stored;
     private final Map<Key, Optional<Value>> writes = new LinkedHashMap<>();
     private long processedBytes;
@@ -49,12 +50,18 @@ final class Workspace {
             this.instead = new TxnEvaluator.Failed(Outcome.NotApplied.at(
                     new Outcome.FailedItem(0, null, 0), reason, message + "; nothing was applied", 0));
         }
+
+        /** For an error that Redis would not have had. */
+        Abort(ReplyException error) {
+            this(Reason.INVALID_OPERATION, "a command was refused: " + error.text().replaceFirst("^ERR ", ""));
+        }
     }
 
     Workspace(RedisProgram program, Map<Key, Value> stored, long nowMillis, BooleanSupplier cancelled) {
         this.database = program.database();
         this.discovery = program.discovery();
         this.scripts = program.hasScripts() ? new ScriptKeys(program.uses(), discovery) : null;
+        this.isSingleCommand = !program.hasScripts() && program.commands().size() == 1;
         this.stored = stored;
         this.nowMillis = nowMillis;
         this.cancelled = cancelled;
@@ -65,9 +72,10 @@ final class Workspace {
         return Objects.requireNonNull(scripts);
     }
 
+    /** <b>Must</b>: a refusal discards the other commands. Redis would have run them all, so no client expects a part. */
     Reply replyTo(ReplyException error) {
-        if (scripts != null && scripts.notes.limit == null && error.refusal() == Refusals.Cause.LIMIT) {
-            scripts.notes.limit = error.text();
+        if (error.refusal() != null && !isSingleCommand) {
+            throw new Abort(error);
         }
         return error.reply();
     }

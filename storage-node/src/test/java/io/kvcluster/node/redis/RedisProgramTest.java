@@ -246,6 +246,38 @@ class RedisProgramTest {
         assertThat(eval("return 1")).isEqualTo(":1");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        redis.call('LPUSH', KEYS[1], 'job') | unsupported command 'lpush'
+        redis.pcall('lpush', KEYS[1], 'job') | unsupported command 'lpush'
+        pcall(redis.call, 'lpush', KEYS[1], 'job') | unsupported command 'lpush'
+        xpcall(function() redis.call('publish', 'a', 'b') end, function() return 1 end) | unsupported command 'publish'
+        redis.pcall('flushall') | unsupported command 'flushall in script'
+        redis.pcall('eval', 'return 1', 0) | unsupported command 'eval in script'
+        redis.pcall('memory', 'doctor', 'x') | unsupported command 'memory doctor'
+        redis.pcall('scan', 0, 'type', 'set') | unsupported command 'scan type in script'
+        redis.pcall('setrange', KEYS[1], 2e6, 'a') | more than the limit of 1048576
+        redis.pcall('set', ('k'):rep(5000), 1) | the key has 5000 bytes
+        redis.pcall('get', 'kvcluster.db.2/a') | reserved for database 2
+        pcall(function() return coroutine.wrap end) | coroutine, which is not supported
+        pcall(function() return loadstring('return 1') end) | loadstring, which is not supported
+        pcall(function() cjson.encode_sparse_array(true) end) | cjson.encode_sparse_array, which is not supported""")
+    void whatRedisWouldHaveRunCannotBeCaughtAndDiscardsTheWrites(String script, String cause) {
+        assertThat(eval("redis.call('set', KEYS[1], 'v') " + script))
+                .startsWith("INVALID_OPERATION")
+                .contains(cause, "nothing was applied");
+        assertThat(stored).isEmpty();
+        assertThat(eval("return redis.call('incr', KEYS[1])")).isEqualTo(":1");
+    }
+
+    @Test
+    void aCommandBeyondALimitDiscardsItsTransaction() {
+        assertThat(evaluate(() -> false, call("set", "a", "1"), call("setrange", "b", "2000000", "x"))
+                        .toString())
+                .contains("more than the limit of 1048576", "nothing was applied");
+        assertThat(stored).isEmpty();
+    }
+
     @Test
     void aCancelledScriptStops() {
         AtomicInteger polls = new AtomicInteger();
@@ -341,23 +373,13 @@ class RedisProgramTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "os",
-                "io",
-                "debug",
-                "package",
-                "require",
-                "load",
-                "loadstring",
-                "loadfile",
-                "dofile",
-                "getfenv",
-                "setfenv",
-                "newproxy",
-                "coroutine",
-                "print"
-            })
+    @ValueSource(strings = {"os", "load", "loadstring", "getfenv", "setfenv", "coroutine"})
+    void unsafeFunctionsOfRedisAreRefused(String name) {
+        assertThat(eval("return " + name)).startsWith("INVALID_OPERATION").contains(name + ", which is not supported");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"io", "debug", "package", "require", "loadfile", "dofile", "newproxy", "print"})
     void unsafeFunctionsAreAbsent(String name) {
         assertThat(eval("return " + name)).contains("nonexistent global variable '" + name + "'");
     }
@@ -378,8 +400,6 @@ class RedisProgramTest {
         local function f() return ('a'):gsub('a', f) end f() | stack overflow
         local function f() return 1 + f() end f() | stack overflow
         return cjson.decode(('['):rep(1e4)) | too many nested
-        return redis.call('flushall') | not allowed from script
-        return redis.call('eval', 'return 1', 0) | not allowed from script
         bit.band = nil | readonly
         return bit.band('x') | number expected
         return struct.unpack('>i4', 'abc') | too short

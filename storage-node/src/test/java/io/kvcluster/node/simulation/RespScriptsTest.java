@@ -143,6 +143,21 @@ class RespScriptsTest extends RespScript {
                 .containsExactly("[[n:1, n:2], []]", "[other]");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "LPUSH queue job",
+                "MEMORY DOCTOR queue",
+                "SETRANGE queue 2000000 x",
+                "EVAL \"return redis.pcall('lpush', KEYS[1], 'job')\" 1 queue"
+            })
+    void aRefusedCommandDiscardsItsWholeTransaction(String refused) {
+        assertThat(run(script, "MULTI", "SET before 1", refused, "SET after 1", "EXEC")
+                        .getLast())
+                .matches("-EXECABORT.*|-ERR.*nothing was applied");
+        assertThat(run(script, "DBSIZE", "INCR before")).containsExactly("0", "1");
+    }
+
     /** Two such semaphores could both count no holder. */
     @Test
     void aScriptThatListsKeysStoresNoValue() {
@@ -163,8 +178,10 @@ class RespScriptsTest extends RespScript {
             redis.pcall('setrange', KEYS[1], 2e6, 'a')  | eval limit
             pcall(redis.setresp, 3)                     | eval limit
             """)
-    void aRefusalIsCountedEvenIfTheScriptHidesTheError(String call, String refusal) {
-        run(script, "EVAL \"" + call + " return 1\" 1 z");
+    void aRefusalIsCountedAndLeavesNoWriteEvenIfTheScriptHidesTheError(String call, String refusal) {
+        List<String> replies = run(script, "EVAL \"redis.call('set', 'computed', 1) " + call + " return 1\" 1 z", "DBSIZE");
+        assertThat(replies.getFirst()).startsWith("-ERR").endsWith("nothing was applied");
+        assertThat(replies.getLast()).isEqualTo("0");
         assertThat(refusals(LinkScript.first(script))).containsExactly(refusal);
     }
 }

@@ -71,9 +71,16 @@ local function fromJava(name)
   return function(...) return callLibrary(name, ...) end
 end
 
--- These end the run, so that the node counts the refusal even if the script would catch an error.
+-- Must: using a part of Redis that is missing here ends the run, so that the script is not applied in part.
 function redis.setresp(version) if version ~= 2 then callLibrary('unsupported', 'redis.setresp with a version other than 2') end end
 function redis.acl_check_cmd() callLibrary('unsupported', 'redis.acl_check_cmd') end
+local MISSING_GLOBALS = {coroutine = true, getfenv = true, load = true, loadstring = true, os = true, setfenv = true}
+
+local cjson = {encode = raising(encode), decode = raising(decode), null = null}
+for _, name in ipairs({'new', 'decode_invalid_numbers', 'decode_max_depth', 'encode_invalid_numbers', 'encode_keep_buffer',
+                       'encode_max_depth', 'encode_number_precision', 'encode_sparse_array'}) do
+  cjson[name] = function() callLibrary('unsupported', 'cjson.' .. name) end
+end
 
 local bit = {}
 for name in ('tobit tohex bnot band bor bxor lshift rshift arshift rol ror bswap'):gmatch('%S+') do bit[name] = fromJava(name) end
@@ -134,7 +141,7 @@ function string.rep(text, count) return text == '' and '' or rep(text, count) en
 
 local env = {
   redis = redis, server = redis, string = string, table = table, math = math, bit = bit, struct = struct, cmsgpack = cmsgpack,
-  cjson = {encode = raising(encode), decode = raising(decode), null = null},
+  cjson = cjson,
 }
 env._G = env
 for _, name in ipairs({'_VERSION', 'assert', 'error', 'gcinfo', 'getmetatable', 'ipairs', 'next', 'pairs', 'rawequal',
@@ -191,6 +198,7 @@ function env.collectgarbage(option)
 end
 
 local inputs = setmetatable({}, {__index = function(_, name)
+  if MISSING_GLOBALS[name] then callLibrary('unsupported', name) end
   error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
 end})
 local hidden = {}
@@ -252,4 +260,4 @@ debug.sethook(function()
   stopIfAborted(ok)
 end, '', instructionsPerHook)
 
-return run, {env, hidden, redis, env.cjson, bit, struct, cmsgpack, string, table, math, getmetatable('')}
+return run, {env, hidden, redis, cjson, bit, struct, cmsgpack, string, table, math, getmetatable('')}
