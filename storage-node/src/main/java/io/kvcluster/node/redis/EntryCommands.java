@@ -50,7 +50,7 @@ final class EntryCommands {
             }
             ScanOptions options = ScanOptions.of(call, 3);
             Glob glob = new Glob(options.pattern());
-            data.addWork((1L + options.pattern().length / Long.SIZE) * entries.bytes().length);
+            data.addWork(glob.work(entries.bytes().length));
             int[] found = IntStream.range(0, entries.size())
                     .filter(i -> glob.matches(entries.name(i)))
                     .toArray();

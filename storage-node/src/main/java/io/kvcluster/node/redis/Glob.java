@@ -84,6 +84,11 @@ public final class Glob {
         return literalPrefix;
     }
 
+    /** The cost of compiling it and of matching texts of this total length, for {@link Workspace#addWork}. */
+    long work(long textBytes) {
+        return (long) advances.length * (words + elements) + words * textBytes;
+    }
+
     public boolean matches(byte[] text) {
         long[] states = new long[words];
         states[0] = 1;

@@ -4,7 +4,6 @@ import static io.kvcluster.node.command.ValueType.HASH;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kvcluster.node.command.Entries;
-import java.math.BigDecimal;
 import java.util.NavigableMap;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -69,13 +68,13 @@ final class HashCommands {
     }
 
     static Reply incrementByFloat(Invocation call, Workspace data) {
-        BigDecimal by = LongDouble.parse(call.argument(3), StringCommands.NOT_A_FLOAT);
+        LongDouble by = LongDouble.parse(call.argument(3), StringCommands.NOT_A_FLOAT, data);
         if (by == null) {
             throw new ReplyException("ERR value is NaN or Infinity");
         }
         byte[] before = field(call, data);
         byte[] sum = LongDouble.add(
-                before == null ? BigDecimal.ZERO : LongDouble.parse(before, "ERR hash value is not a float"), by);
+                before == null ? LongDouble.ZERO : LongDouble.parse(before, "ERR hash value is not a float", data), by, data);
         setField(call, data, sum);
         return Reply.of(sum);
     }

@@ -30,9 +30,6 @@ public final class RedisProgram implements Program {
     /** Allows for the names and keys of two commands with values of the largest size. */
     private static final int ARGUMENT_BYTES = Limits.TXN_BYTES + (64 << 10);
 
-    /** Bounds the time on an event loop. Scripts have their own limits. */
-    private static final int PROCESSED_BYTES = 16 << 20;
-
     private static final Logger LOG = LoggerFactory.getLogger(RedisProgram.class);
 
     private final Database database;
@@ -171,9 +168,7 @@ public final class RedisProgram implements Program {
         List<Transaction.Result> results = new ArrayList<>(commands.size());
         int replyBytes = 0;
         for (Invocation command : commands) {
-            if (!hasScripts && data.processedBytes() > PROCESSED_BYTES) {
-                throw tooLarge("rebuild or parse", PROCESSED_BYTES);
-            }
+            data.checkWork();
             ReplyEncoder reply = new ReplyEncoder(resp3, REPLY_BYTES - replyBytes).add(command.run(data));
             if (reply.isTooLarge()) {
                 throw tooLarge("return", REPLY_BYTES);

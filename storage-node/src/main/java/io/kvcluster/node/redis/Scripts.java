@@ -100,6 +100,7 @@ public final class Scripts {
         if (command.use().writes() && !mayWrite) {
             return new Reply.Error("ERR Write commands are not allowed from read-only scripts.");
         }
+        data.checkWork();
         Invocation call = parse(arguments, data);
         data.scripts().use(call);
         try {

@@ -41,6 +41,7 @@ final class SetCommands {
             throw new ReplyException(INVALID_COUNT);
         }
         Entries set = data.entries(call.key(), SET);
+        data.addWork(set.bytes().length);
         int[] popped = new int[(int) Math.min(wanted, set.size())];
         ByteArrayOutputStream kept = new ByteArrayOutputStream();
         RandomGenerator random = data.random();

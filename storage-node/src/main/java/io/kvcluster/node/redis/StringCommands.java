@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Bytes;
 import io.kvcluster.node.command.TxnEvaluator.Value;
-import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -164,8 +163,9 @@ final class StringCommands {
     static Reply incrementByFloat(Invocation call, Workspace data) {
         byte[] before = data.string(call.key());
         byte[] sum = LongDouble.add(
-                before == null ? BigDecimal.ZERO : LongDouble.parse(before, NOT_A_FLOAT),
-                LongDouble.parse(call.argument(2), NOT_A_FLOAT));
+                before == null ? LongDouble.ZERO : LongDouble.parse(before, NOT_A_FLOAT, data),
+                LongDouble.parse(call.argument(2), NOT_A_FLOAT, data),
+                data);
         data.update(call.key(), sum, STRING);
         return Reply.of(sum);
     }

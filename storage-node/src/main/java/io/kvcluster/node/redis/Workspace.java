@@ -22,6 +22,12 @@ final class Workspace {
     /** Copying a hash or a set is at least this much faster than parsing it. */
     private static final int COPY_SPEEDUP = 8;
 
+    /** Bounds the time on an event loop. */
+    private static final int PROCESSED_BYTES = 16 << 20;
+
+    /** Bounds the time on a script thread. */
+    private static final int PROCESSED_BYTES_WITH_SCRIPTS = 1 << 30;
+
     private static final Value NOT_READ = new Value(new byte[0], 0, 0);
 
     final Database database;
@@ -33,7 +39,10 @@ final class Workspace {
     private final boolean isSingleCommand;
     private final Map<Key, Value> stored;
     private final Map<Key, Optional<Value>> writes = new LinkedHashMap<>();
+
+    /** The bytes of the values that commands have parsed or rebuilt, as a measure of their CPU time. */
     private long processedBytes;
+
     private @Nullable RandomGenerator random;
 
     /** The hash or set that was used last, so that a series of commands on it parses it once. */
@@ -179,9 +188,12 @@ final class Workspace {
         processedBytes += bytes;
     }
 
-    /** The bytes of the values that commands have parsed or rebuilt, as a measure of their CPU time. */
-    long processedBytes() {
-        return processedBytes;
+    /** Call before each command. The limits of values bound the work of a single one. */
+    void checkWork() {
+        int limit = scripts == null ? PROCESSED_BYTES : PROCESSED_BYTES_WITH_SCRIPTS;
+        if (processedBytes > limit) {
+            throw RedisProgram.tooLarge("process", limit);
+        }
     }
 
     Map<Key, Optional<Value>> writes() {

@@ -278,6 +278,46 @@ class RedisProgramTest {
         assertThat(stored).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "incrbyfloat k 1e4900",
+        "incrbyfloat k 1e-4900",
+        "incrbyfloat k 0.DIGITS",
+        "incrbyfloat k DIGITSx",
+        "hincrbyfloat k f 1e4900",
+        "sscan small 0 match PATTERN",
+        "spop large 0"
+    })
+    void costlyCommandsCountAgainstTheBudgetOfTheirTransaction(String line) {
+        run("sadd", "small", "a");
+        run("sadd", "large", "a".repeat(1 << 19));
+        String[] command = line.replace("DIGITS", "7".repeat(4_900))
+                .replace("PATTERN", "?".repeat(4_096))
+                .split(" ", -1);
+        Map<Key, TxnEvaluator.Value> before = new HashMap<>(stored);
+
+        assertThat(evaluate(() -> false, Collections.nCopies(256, call(command)).toArray(Invocation[]::new)))
+                .isInstanceOfSatisfying(
+                        TxnEvaluator.Failed.class,
+                        failed -> assertThat(failed.error().message()).contains("process more than the limit"));
+        assertThat(stored).isEqualTo(before);
+        assertThat(run(command)).as("alone").doesNotContain("limit");
+    }
+
+    @Test
+    void ordinaryFloatsFitOneTransaction() {
+        evaluate(
+                () -> false,
+                Collections.nCopies(256, call("incrbyfloat", "k", "0.25")).toArray(Invocation[]::new));
+        assertThat(run("get", "k")).isEqualTo("$2 64");
+    }
+
+    @Test
+    void theCommandsOfAScriptHaveABudget() {
+        run("sadd", "k", "a".repeat(1 << 19));
+        assertThat(eval("while true do redis.pcall('spop', KEYS[1], 0) end")).contains("process more than the limit");
+    }
+
     @Test
     void aCancelledScriptStops() {
         AtomicInteger polls = new AtomicInteger();
