@@ -219,7 +219,7 @@ class RespIT {
         try (Jedis jedis = jedis(0, 3)) {
             for (int i = 0; i < ScriptThreads.THREADS; i++) {
                 assertThatThrownBy(() -> jedis.eval(
-                                "redis.call('set', KEYS[1], 'v') local s = ('x'):rep(1e6) while true do s:upper() end",
+                                "redis.call('set', KEYS[1], 'v') local s = (' '):rep(4e6) .. 1 while s + 0 do end",
                                 1,
                                 "slow"))
                         .hasMessageContaining("TRYAGAIN");

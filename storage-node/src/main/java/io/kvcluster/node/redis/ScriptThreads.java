@@ -44,7 +44,7 @@ public final class ScriptThreads {
         return worker != null;
     }
 
-    /** The threads that are still busy with a cancelled run. A pattern match cannot be interrupted. */
+    /** The threads that are still busy with a cancelled run. It stops at its next instruction. */
     public int overdue() {
         return overdue.get();
     }
@@ -93,6 +93,7 @@ public final class ScriptThreads {
         public void cancel() {
             if (state.getAndSet(State.ENDED) == State.RUNNING) {
                 overdue.incrementAndGet();
+                Interpreter.interruptCancelled();
             }
             work = () -> {};
         }

@@ -230,7 +230,30 @@ class RedisProgramTest {
         for i = 1, 1.01e7 do end | instructions
         while true do pcall(function() while true do end end) end | instructions
         xpcall(function() while true do end end, function() while true do end end) | instructions
-        local function f() pcall(f) pcall(f) end f() | instructions
+        local function f() pcall(f) pcall(f) end f() | more than the limit
+        pcall(string.match, (','):rep(3000), '^(.*),(.*),(.*),(.*),(.*);$') | steps
+        return ('a'):rep(40):find(('a?'):rep(40) .. 'b') | steps
+        for _ in ('a'):rep(1e5):gmatch('.-b') do end | steps
+        return ('('):rep(1e5):gsub('%b()', '') | steps
+        return ('a'):rep(1e5):gsub('[' .. ('b'):rep(1e5) .. ']', {}) | steps
+        return ('a'):rep(2e6):find(('a'):rep(1e6) .. 'b', 1, true) | steps
+        return ('a'):rep(1e5):gsub('(b*)', ('%1'):rep(1e5)) | steps
+        return ('a'):rep(1e5):gsub('', ('b'):rep(1e5)) | passes more
+        return ('a'):rep(3e5):find(('a?'):rep(3e5)) | limit of 4096 captures and repetitions
+        table.insert({}, -2 ^ 31 + 1, 1) | steps
+        table.insert({}, 2 ^ 31 + 1, 1) | steps
+        local t = {} for i = 1, 1e5 do t[i] = i end while true do table.insert(t, table.remove(t, 1)) end | steps
+        local t = {} for i = 1, 1e5 do t[i] = i end while true do table.sort(t) end | steps
+        local t = {} for i = 1, 1e5 do t[i] = i end while true do table.sort(t, rawequal) end | steps
+        local t = {} for i = 1, 1e5 do t[i] = i end while true do table.foreach(t, math.randomseed) end | steps
+        local s, t = (' '):rep(1e6) .. 1, {} for i = 1, 7000 do t[i] = s end math.max(unpack(t)) | steps
+        local s, t = (' '):rep(1e6) .. 1, {} for i = 1, 7000 do t[i] = s end string.char(unpack(t)) | steps
+        local s, t = (' '):rep(1e6) .. 1, {} for i = 1, 7000 do t[i] = s end ('%d'):rep(7000):format(unpack(t)) | steps
+        local s, t = (' '):rep(1e6) .. 1, {} for i = 1, 7000 do t[i] = s end bit.bor(unpack(t)) | steps
+        local s = ('x'):rep(1e5) for i = 1, 1e6 do local longer = s .. i end | steps
+        local s = ('x'):rep(1e6) while true do s:upper() end | steps
+        local s = ('x'):rep(1e6) while true do table.concat({s, s}) end | steps
+        local s = ('x'):rep(5e6) while true do collectgarbage() end | steps
         local t = {} for i = 1, 1e9 do t[i] = ('x'):rep(1000) .. i end | memory
         pcall(string.rep, 'x', 1e9) return 1 | memory
         pcall(redis.call, 'exists', unpack({}, 1, 7992)) | 7993 arguments to a function, more than the limit of 7992
@@ -316,6 +339,19 @@ class RedisProgramTest {
     void theCommandsOfAScriptHaveABudget() {
         run("sadd", "k", "a".repeat(1 << 19));
         assertThat(eval("while true do redis.pcall('spop', KEYS[1], 0) end")).contains("process more than the limit");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        local n = 0 for _ in ('word '):rep(2e5):gmatch('%a+') do n = n + 1 end return n | 200000
+        local s, at, n = ('word '):rep(2e5), 0, -1 while at do at, n = s:find(' ', at + 1, true), n + 1 end return n | 200000
+        return #('ab'):rep(5e5):gsub('a', '%0%0') | 1500000
+        return #('ab'):rep(2e5):gsub('a', {a = 'xyz'}) | 800000
+        local t = {} for i = 1, 2e5 do table.insert(t, i * 7919 % 200003) end table.sort(t) return t[1] | 1
+        local n = 0 for i = 1, 1e6 do n = math.max(n, i) end return n | 1000000""")
+    @Tag("tier2")
+    void workOnTheLargestValuesFitsTheBudget(String script, int result) {
+        assertThat(eval(script)).isEqualTo(":" + result);
     }
 
     @Test
@@ -436,7 +472,6 @@ class RedisProgramTest {
         return string.dump(function() end) | nil value
         return unpack({1}, 0, 2147483647) | too many results
         return unpack({1}, '-2147483648', 2147483647) | too many results
-        return ('a'):rep(3e5):find(('a?'):rep(3e5)) | limit of 4096
         local function f() return ('a'):gsub('a', f) end f() | stack overflow
         local function f() return 1 + f() end f() | stack overflow
         return cjson.decode(('['):rep(1e4)) | too many nested

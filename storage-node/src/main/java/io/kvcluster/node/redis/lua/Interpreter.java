@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,9 +27,10 @@ public final class Interpreter {
     public static final String COMPILE_ERROR = "ERR Error compiling script";
 
     private static final long MEMORY_BYTES = 16 << 20;
-    private static final long INSTRUCTIONS = 10_000_000;
-    private static final int INSTRUCTIONS_PER_HOOK = 1_000;
     private static final int SEED_BITS = 48;
+
+    /** A prime, so that the hook samples all parts of a loop. */
+    private static final int INSTRUCTIONS_PER_HOOK = 997;
 
     /** A call's stack holds 8,000 values, and {@link LuaState#growStack} needs eight of them. */
     private static final int MAX_ARGUMENTS = 7_992;
@@ -37,6 +40,7 @@ public final class Interpreter {
 
     private static final Logger LOG = LoggerFactory.getLogger(Interpreter.class);
     private static final Queue<Interpreter> IDLE = new ConcurrentLinkedQueue<>();
+    private static final Queue<Loan> LOANS = new ConcurrentLinkedQueue<>();
     private static final byte[] SANDBOX = sandbox();
 
     /** The stack of an idle state holds the name of the sandbox's chunk, and its function {@code run}. */
@@ -44,15 +48,19 @@ public final class Interpreter {
 
     private final MemorySegment allocator =
             LuaState.export((_, block, oldBytes, newBytes) -> resize(block, oldBytes, newBytes));
-    private final List<MemorySegment> functions = Stream.<Runnable>of(
-                    this::tick,
-                    this::checkLimits,
-                    this::command,
-                    this::sha1hex,
-                    this::encode,
-                    this::decode,
-                    this::log,
-                    this::library)
+    private final List<MemorySegment> functions = Stream.<IntSupplier>of(
+                    returning(0, this::tick),
+                    returning(0, this::checkLimits),
+                    returning(1, this::command),
+                    returning(1, this::sha1hex),
+                    returning(1, this::encode),
+                    returning(1, this::decode),
+                    returning(0, this::log),
+                    returning(1, this::library),
+                    () -> patterns().find(),
+                    () -> patterns().match(),
+                    () -> patterns().search(),
+                    () -> patterns().substitute())
             .map(body -> LuaState.export(_ -> guarded(body)))
             .toList();
 
@@ -62,9 +70,8 @@ public final class Interpreter {
     /** Only Lua code may run out of memory. The error would otherwise unwind through Java. */
     private boolean inLua;
 
-    private long instructions;
     private Function<List<byte[]>, Reply> commands = _ -> Reply.NIL;
-    private BooleanSupplier cancelled = () -> false;
+    private ScriptBudget budget = new ScriptBudget(() -> false);
 
     /** Ends the run. The sandbox raises an error for as long as it is set, so a script cannot catch it. */
     private @Nullable RuntimeException abort;
@@ -83,7 +90,7 @@ public final class Interpreter {
 
     /** Loads the native library, so that a failure stops the node's start instead of a request. */
     public static void preload() {
-        with(_ -> Reply.NIL);
+        with(() -> false, _ -> Reply.NIL);
     }
 
     @SuppressWarnings("deprecation") // The protocol prescribes SHA-1.
@@ -93,7 +100,7 @@ public final class Interpreter {
 
     /** Returns the error reply, or null if the source is valid. */
     public static @Nullable String compile(byte[] source) {
-        return with(interpreter -> interpreter.execute(source, List.of(), 0)) instanceof Reply.Error error
+        return with(() -> false, interpreter -> interpreter.execute(source, List.of(), 0)) instanceof Reply.Error error
                 ? error.text()
                 : null;
     }
@@ -111,20 +118,57 @@ public final class Interpreter {
             long seed,
             Function<List<byte[]>, Reply> commands,
             BooleanSupplier cancelled) {
-        return with(interpreter -> {
+        return with(cancelled, interpreter -> {
             interpreter.commands = commands;
-            interpreter.cancelled = cancelled;
             return interpreter.execute(source, List.of(keys, arguments), seed);
         });
     }
 
-    private static Reply with(Function<Interpreter, Reply> task) {
+    /**
+     * Stops the cancelled runs at their next instruction. One instruction can compare or convert megabytes, so the next regular
+     * call of the hook could be many seconds away.
+     */
+    public static void interruptCancelled() {
+        LOANS.forEach(Loan::interruptIfCancelled);
+    }
+
+    private static Reply with(BooleanSupplier cancelled, Function<Interpreter, Reply> task) {
         Interpreter interpreter = Objects.requireNonNullElseGet(IDLE.poll(), Interpreter::new);
+        interpreter.budget = new ScriptBudget(cancelled);
+        Loan loan = new Loan(interpreter, cancelled);
+        LOANS.add(loan);
         try {
             return task.apply(interpreter);
         } finally {
-            interpreter.reset();
-            IDLE.add(interpreter);
+            loan.release();
+        }
+    }
+
+    /** An interpreter that is in use. <b>Must</b>: its state is neither closed nor reused while a thread interrupts it. */
+    private static final class Loan {
+        private final Interpreter interpreter;
+        private final BooleanSupplier cancelled;
+        private final AtomicInteger holders = new AtomicInteger(1);
+
+        Loan(Interpreter interpreter, BooleanSupplier cancelled) {
+            this.interpreter = interpreter;
+            this.cancelled = cancelled;
+        }
+
+        void interruptIfCancelled() {
+            if (cancelled.getAsBoolean() && holders.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0) {
+                interpreter.lua.setHookCount(1);
+                release();
+            }
+        }
+
+        /** The last holder returns the interpreter to the pool. */
+        void release() {
+            if (holders.decrementAndGet() == 0) {
+                LOANS.remove(this);
+                interpreter.reset();
+                IDLE.add(interpreter);
+            }
         }
     }
 
@@ -157,9 +201,8 @@ public final class Interpreter {
 
     private void reset() {
         commands = _ -> Reply.NIL;
-        cancelled = () -> false;
+        budget = new ScriptBudget(() -> false);
         abort = null;
-        instructions = 0;
         if (usedBytes > KEPT_BYTES) {
             lua.close();
             lua = open();
@@ -176,6 +219,8 @@ public final class Interpreter {
         for (List<byte[]> input : inputs) {
             values.push(Reply.many(Reply.Shape.ARRAY, input.size(), i -> Reply.of(input.get(i))));
         }
+        lua.setHookCount(INSTRUCTIONS_PER_HOOK);
+        budget.check(); // The new count has undone any interruption so far.
         inLua = true;
         boolean returned = lua.pcall(2 + inputs.size(), 3);
         inLua = false;
@@ -200,7 +245,11 @@ public final class Interpreter {
     }
 
     private LuaReplies values() {
-        return new LuaReplies(lua, this::checkLimits);
+        return new LuaReplies(lua, this::checkLimits, budget);
+    }
+
+    private PatternLibrary patterns() {
+        return new PatternLibrary(lua, values(), budget);
     }
 
     // --- called by Lua
@@ -209,6 +258,14 @@ public final class Interpreter {
         if (inLua && Long.compareUnsigned(newBytes, Math.max(oldBytes, MEMORY_BYTES - usedBytes + oldBytes)) > 0) {
             abort = abort == null ? outOfMemory() : abort;
             return 0;
+        }
+        if (inLua && abort == null && newBytes > oldBytes) {
+            try {
+                budget.spendOnBytes(newBytes - oldBytes);
+            } catch (ScriptLimitException exceeded) {
+                abort = exceeded;
+                return 0;
+            }
         }
         long resized = LuaState.reallocate(block, newBytes);
         usedBytes += resized == 0 && newBytes != 0 ? 0 : newBytes - oldBytes;
@@ -219,8 +276,19 @@ public final class Interpreter {
         return new ScriptLimitException("uses more than the limit of " + MEMORY_BYTES + " bytes of memory");
     }
 
-    /** Returns what the body has left on top of the stack and true, an error's message and false, or nothing if the run must end. */
-    private int guarded(Runnable body) {
+    private static IntSupplier returning(int results, Runnable body) {
+        return () -> {
+            body.run();
+            return results;
+        };
+    }
+
+    /**
+     * Returns true and the body's results, false and an error's message, or nothing if the run must end.
+     *
+     * @param body returns the number of results that it has left on top of the stack
+     */
+    private int guarded(IntSupplier body) {
         inLua = false;
         try {
             checkLimits();
@@ -230,20 +298,19 @@ public final class Interpreter {
                         "passes " + arguments + " arguments to a function, more than the limit of " + MAX_ARGUMENTS);
             }
             boolean succeeded = true;
+            int results = 1;
             try {
                 lua.growStack();
-                body.run();
+                results = body.getAsInt();
             } catch (ReplyException error) {
                 lua.setTop(0);
                 lua.push(error.text());
                 succeeded = false;
             }
             lua.growStack();
-            if (lua.top() == 0) {
-                lua.pushNil();
-            }
             lua.push(succeeded);
-            return 2;
+            lua.insert(-1 - results);
+            return 1 + results;
         } catch (RuntimeException failure) {
             abort = failure;
         } catch (Throwable failure) {
@@ -261,16 +328,12 @@ public final class Interpreter {
         if (usedBytes > MEMORY_BYTES) {
             throw outOfMemory();
         }
-        if (cancelled.getAsBoolean()) {
-            throw new ScriptLimitException("did not end before the deadline");
-        }
+        budget.spendOnValue(0);
     }
 
+    /** The argument is whether the hook has interrupted the script itself. */
     private void tick() {
-        instructions += INSTRUCTIONS_PER_HOOK;
-        if (instructions > INSTRUCTIONS) {
-            throw new ScriptLimitException("runs more than the limit of " + INSTRUCTIONS + " instructions");
-        }
+        budget.spendInstructions(INSTRUCTIONS_PER_HOOK, lua.toBoolean(1));
     }
 
     private void command() {
@@ -325,6 +388,7 @@ public final class Interpreter {
             case "cmsgpack.unpack" ->
                 new MessagePackDecoder(lua, this::checkLimits, values.stringArgument(1))
                         .push(values.numberArgument(2), values.numberArgument(3));
+            case "spend" -> budget.spend((long) values.numberArgument(1));
             case "unsupported" ->
                 throw new ScriptLimitException("uses " + values.text(1) + ", which is not supported");
             default -> new BitLibrary(lua, values).call(function);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.redis.ReplyException;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +19,16 @@ final class LuaReplies {
 
     private final LuaState lua;
     private final Runnable checkLimits;
+    private final ScriptBudget budget;
     private final int arguments;
     private long bytes;
 
     /** @param checkLimits throws if the script has exceeded its memory or its time */
-    LuaReplies(LuaState lua, Runnable checkLimits) {
+    LuaReplies(LuaState lua, Runnable checkLimits, ScriptBudget budget) {
         this.lua = lua;
         this.arguments = lua.top();
         this.checkLimits = checkLimits;
+        this.budget = budget;
     }
 
     void push(Reply reply) {
@@ -35,7 +38,10 @@ final class LuaReplies {
             case Reply.Status(String text) -> pushTable("ok", text);
             case Reply.Error(String text) -> pushTable("err", text);
             case Reply.Int(long value) -> lua.push((double) value);
-            case Reply.Bulk(byte[] value) -> lua.push(value);
+            case Reply.Bulk(byte[] value) -> {
+                budget.spendOnBytes(value.length);
+                lua.push(value);
+            }
             case Reply.Nil _ -> lua.push(false);
             case Reply.Many many -> {
                 lua.newTable();
@@ -147,6 +153,9 @@ final class LuaReplies {
 
     /** The argument of a function, converted as Lua's own functions do. */
     double numberArgument(int index) {
+        if (index <= arguments && lua.type(index) == LuaState.STRING) {
+            budget.spend(lua.length(index));
+        }
         if (index > arguments || !lua.isNumber(index)) {
             throw badArgument(index, "number expected");
         }
@@ -154,10 +163,20 @@ final class LuaReplies {
     }
 
     byte[] stringArgument(int index) {
+        requireString(index);
+        return string(index);
+    }
+
+    /** See {@link LuaState#view}. */
+    MemorySegment viewArgument(int index) {
+        requireString(index);
+        return lua.view(index);
+    }
+
+    private void requireString(int index) {
         if (index > arguments || (lua.type(index) != LuaState.STRING && lua.type(index) != LuaState.NUMBER)) {
             throw badArgument(index, "string expected");
         }
-        return string(index);
     }
 
     boolean hasArgument(int index) {
@@ -180,6 +199,7 @@ final class LuaReplies {
 
     /** A table can refer to one large value many times, so the limit on Lua's memory is no bound. */
     void count(long more) {
+        budget.spendOnValue(more);
         bytes += more;
         if (bytes > TRANSFER_BYTES) {
             throw new ScriptLimitException(

@@ -26,6 +26,7 @@ final class LuaState {
     static final int TABLE = 5;
 
     private static final int SCRATCH_BYTES = 4096;
+    private static final int HOOK_MASK_COUNT = 8;
     private static final Linker LINKER = Linker.nativeLinker();
     private static final SymbolLookup LIBRARY = NativeLibraries.load("lua51", "Lua scripts");
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
@@ -47,6 +48,9 @@ final class LuaState {
     private static final MemorySegment GETTOP = LIBRARY.findOrThrow("lua_gettop");
     private static final MemorySegment SETTOP = LIBRARY.findOrThrow("lua_settop");
     private static final MemorySegment REMOVE = LIBRARY.findOrThrow("lua_remove");
+    private static final MemorySegment INSERT = LIBRARY.findOrThrow("lua_insert");
+    private static final MemorySegment GETHOOK = LIBRARY.findOrThrow("lua_gethook");
+    private static final MemorySegment SETHOOK = LIBRARY.findOrThrow("lua_sethook");
     private static final MemorySegment CHECKSTACK = LIBRARY.findOrThrow("lua_checkstack");
     private static final MemorySegment TYPE = LIBRARY.findOrThrow("lua_type");
     private static final MemorySegment ISNUMBER = LIBRARY.findOrThrow("lua_isnumber");
@@ -156,6 +160,11 @@ final class LuaState {
         return apply(PCALL, arguments, results) == 0;
     }
 
+    /** Calls the hook after each so many instructions. Unlike all other methods, it may be called while another thread runs. */
+    void setHookCount(int instructions) {
+        call(SETHOOK, state, call(GETHOOK, state, 0, 0, 0), HOOK_MASK_COUNT, instructions);
+    }
+
     int top() {
         return apply(GETTOP, 0, 0);
     }
@@ -166,6 +175,11 @@ final class LuaState {
 
     void remove(int index) {
         apply(REMOVE, index, 0);
+    }
+
+    /** Moves the top value to this index. */
+    void insert(int index) {
+        apply(INSERT, index, 0);
     }
 
     void pop() {
@@ -290,7 +304,12 @@ final class LuaState {
 
     /** The value must be a string, or a number, which is then converted in place. */
     byte[] toBytes(int index) {
+        return view(index).toArray(JAVA_BYTE);
+    }
+
+    /** Like {@link #toBytes}, without a copy. <b>Must</b>: the result is used only while the value is on the stack. */
+    MemorySegment view(int index) {
         long start = call(TOLSTRING, state, index, scratch.address(), 0);
-        return MEMORY.asSlice(start, scratch.get(JAVA_LONG, 0)).toArray(JAVA_BYTE);
+        return MEMORY.asSlice(start, scratch.get(JAVA_LONG, 0));
     }
 }

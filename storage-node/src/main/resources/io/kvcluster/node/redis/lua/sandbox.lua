@@ -1,11 +1,10 @@
 -- Builds the environment of scripts. Returns the function that runs one, and the tables that Interpreter makes read-only.
--- Each Java function returns its result and true, an error message and false, or nothing if the run must end.
-local tick, checkLimits, command, sha1hex, encode, decode, log, library, null, instructionsPerHook = ...
+-- Each Java function returns true and its results, false and an error message, or nothing if the run must end.
+-- Must: this chunk calls none while it loads, because Interpreter does not have the state yet.
+local tick, checkLimits, command, sha1hex, encode, decode, log, library, find, match, search, substitute, null, instructionsPerHook = ...
 
-local error, pcall, type, select, unpack, tonumber = error, pcall, type, select, unpack, tonumber
+local error, pcall, type, select, unpack, tonumber, getinfo = error, pcall, type, select, unpack, tonumber, debug.getinfo
 
--- The matcher recurses once per pattern item, without a limit.
-local MAX_PATTERN_BYTES = 4096
 local MAX_INDEX = 2 ^ 30
 local CHUNK = '@user_script'
 
@@ -13,13 +12,15 @@ local function stopIfAborted(ok)
   if ok == nil then error('aborted', 0) end
 end
 
+-- Level 3 is the script, because a tail call counts as a level.
+local function checked(ok, ...)
+  if ok then return ... end
+  stopIfAborted(ok)
+  error((...), 3)
+end
+
 local function raising(javaFunction)
-  return function(...)
-    local result, ok = javaFunction(...)
-    stopIfAborted(ok)
-    if not ok then error(result, 2) end
-    return result
-  end
+  return function(...) return checked(javaFunction(...)) end
 end
 
 local redis = {
@@ -30,14 +31,14 @@ local redis = {
 }
 
 function redis.call(...)
-  local result, ok = command(...)
+  local ok, result = command(...)
   stopIfAborted(ok)
   if not ok then error({err = result}) end
   return result
 end
 
 function redis.pcall(...)
-  local result, ok = command(...)
+  local ok, result = command(...)
   stopIfAborted(ok)
   if not ok then return {err = result} end
   return result
@@ -124,20 +125,109 @@ function math.random(...)
   return floor(fraction * (to - from + 1)) + from
 end
 
-for _, name in ipairs({'find', 'match', 'gmatch', 'gsub'}) do
-  local original = string[name]
-  string[name] = function(text, pattern, ...)
-    if type(pattern) == 'string' and #pattern > MAX_PATTERN_BYTES and not (name == 'find' and select(2, ...)) then
-      error('the pattern has ' .. #pattern .. ' bytes, more than the limit of ' .. MAX_PATTERN_BYTES, 2)
-    end
-    return original(text, pattern, ...)
-  end
+local function stringArgument(value, position)
+  if type(value) ~= 'string' and type(value) ~= 'number' then error('bad argument #' .. position .. ' (string expected)', 3) end
+  return value .. ''
 end
-string.gfind, string.dump = string.gmatch, nil
 
--- Would loop for seconds without allocating.
-local rep = string.rep
-function string.rep(text, count) return text == '' and '' or rep(text, count) end
+string.find, string.match, string.dump = raising(find), raising(match), nil
+
+function string.gmatch(text, pattern)
+  text, pattern = stringArgument(text, 1), stringArgument(pattern, 2)
+  local from = 0
+  local function advance(start, stop, ...)
+    if start then from = stop > start and stop or stop + 1 end
+    return ...
+  end
+  return function() return advance(checked(search(text, pattern, from, false))) end
+end
+string.gfind = string.gmatch
+
+-- A table entry takes 16 bytes, so the parts of a long result are joined in batches.
+local PARTS_PER_BATCH, sub, concat = 1024, string.sub, table.concat
+
+-- Java cannot call the replacement, because its errors would unwind through Java.
+local function replaceEach(text, pattern, replace, limit)
+  local batches, parts, size, count, copied, from = {}, {}, 0, 0, 0, 0
+  local function add(start, stop, ...)
+    if not start then return false end
+    count, from = count + 1, stop > start and stop or stop + 1
+    local value = replace(...)
+    if not value then return true end
+    if type(value) ~= 'string' and type(value) ~= 'number' then error('invalid replacement value (a ' .. type(value) .. ')', 4) end
+    parts[size + 1], parts[size + 2] = sub(text, copied + 1, start), value
+    size, copied = size + 2, stop
+    if size == PARTS_PER_BATCH then batches[#batches + 1], size = concat(parts), 0 end
+    return true
+  end
+  if limit > 1 and sub(pattern, 1, 1) == '^' then limit = 1 end
+  while count < limit and add(checked(search(text, pattern, from, true))) do end
+  batches[#batches + 1] = concat(parts, '', 1, size) .. sub(text, copied + 1)
+  return concat(batches), count
+end
+
+function string.gsub(text, pattern, replacement, limit)
+  local kind = type(replacement)
+  if kind ~= 'function' and kind ~= 'table' then return checked(substitute(text, pattern, replacement, limit)) end
+  local replace = kind == 'function' and replacement or function(key) return replacement[key] end
+  return replaceEach(stringArgument(text, 1), stringArgument(pattern, 2), replace, limit == nil and MAX_INDEX or integer(limit, 4))
+end
+
+-- Must: no native function runs for longer than a pass over the script's memory, unless it allocates or calls Lua code.
+-- Only the allocator and the hook can stop it. The following ones therefore spend their own steps.
+local FEW, LONG_BYTES = 16, 256
+
+local function spend(steps) if steps > FEW then callLibrary('spend', steps) end end
+
+-- A string that exists already is not allocated again, so the allocator would miss these.
+local function counted(text)
+  if #text > LONG_BYTES then spend(#text) end
+  return text
+end
+
+local upper, lower, reverse, rep = string.upper, string.lower, string.reverse, string.rep
+function string.upper(text) return counted(upper(text)) end
+function string.lower(text) return counted(lower(text)) end
+function string.reverse(text) return counted(reverse(text)) end
+function table.concat(...) return counted(concat(...)) end
+
+-- The empty string would loop for seconds without allocating.
+function string.rep(text, count) return text == '' and '' or counted(rep(text, count)) end
+
+-- Each argument can be the same long string, which is converted to a number each time.
+local function spendOnConversions(...)
+  local bytes = 0
+  for _, value in next, {...} do bytes = bytes + (type(value) == 'string' and #value or 0) end
+  spend(bytes)
+end
+
+local format, char, max, min = string.format, string.char, math.max, math.min
+function string.format(...) if select('#', ...) > FEW then spendOnConversions(...) end return counted(format(...)) end
+function string.char(...) if select('#', ...) > FEW then spendOnConversions(...) end return char(...) end
+function math.max(...) if select('#', ...) > FEW then spendOnConversions(...) end return max(...) end
+function math.min(...) if select('#', ...) > FEW then spendOnConversions(...) end return min(...) end
+
+-- A sparse table can have a length of billions, and C wraps a larger position around.
+local function spendOnMoves(list, position)
+  local index = type(list) == 'table' and tonumber(position)
+  if index then spend(index > -2 ^ 31 and index < 2 ^ 31 and #list - index or 2 ^ 31) end
+end
+
+local insert, remove = table.insert, table.remove
+function table.insert(list, ...) if select('#', ...) == 2 then spendOnMoves(list, (...)) end return insert(list, ...) end
+function table.remove(list, position) if position then spendOnMoves(list, position) end return remove(list, position) end
+
+local function inLua(callback)
+  if type(callback) ~= 'function' or getinfo(callback, 'S').what ~= 'C' then return callback end
+  return function(...) return callback(...) end
+end
+
+local function less(one, other) return one < other end
+
+local sort, foreach, foreachi = table.sort, table.foreach, table.foreachi
+function table.sort(list, order) return sort(list, order == nil and less or inLua(order)) end
+function table.foreach(list, visit) return foreach(list, inLua(visit)) end
+function table.foreachi(list, visit) return foreachi(list, inLua(visit)) end
 
 local env = {
   redis = redis, server = redis, string = string, table = table, math = math, bit = bit, struct = struct, cmsgpack = cmsgpack,
@@ -151,10 +241,7 @@ end
 
 -- Must: no script continues after a limit.
 local function rethrowingAborts(ok, ...)
-  if not ok then
-    local _, within = checkLimits()
-    stopIfAborted(within)
-  end
+  if not ok then stopIfAborted(checkLimits()) end
   return ok, ...
 end
 
@@ -189,11 +276,14 @@ function env.unpack(list, ...)
   return unpack(list, ...)
 end
 
+local STEPS_PER_COLLECTED_KIB = 128
+
 -- The other options would affect later scripts.
 function env.collectgarbage(option)
   if option ~= nil and option ~= 'collect' and option ~= 'count' and option ~= 'step' then
     error("bad argument #1 to 'collectgarbage' (invalid option)", 2)
   end
+  if option ~= 'count' then spend(gcinfo() * STEPS_PER_COLLECTED_KIB) end
   return collectgarbage(option)
 end
 
@@ -209,7 +299,7 @@ local line
 
 local function recordLine(failure)
   for level = 2, 50 do
-    local frame = debug.getinfo(level, 'Sl')
+    local frame = getinfo(level, 'Sl')
     if not frame then break end
     if frame.source == CHUNK then
       line = frame.currentline
@@ -255,9 +345,6 @@ local function run(source, seed, keys, arguments)
   return ok, result, line
 end
 
-debug.sethook(function()
-  local _, ok = tick()
-  stopIfAborted(ok)
-end, '', instructionsPerHook)
+debug.sethook(function() stopIfAborted(tick(getinfo(2, 'S').source == CHUNK)) end, '', instructionsPerHook)
 
 return run, {env, hidden, redis, cjson, bit, struct, cmsgpack, string, table, math, getmetatable('')}
