@@ -22,6 +22,17 @@ public final class ScriptThreads {
             true,
             "scripts are disabled on the leader of the script's first key; wait until spec.resp.scripts is rolled out");
 
+    public static final Outcome.NotApplied QUEUE_FULL = new Outcome.NotApplied(
+            Reason.OVERLOADED, true, "too many scripts are waiting for the node's script threads; nothing was applied");
+
+    private static final Outcome.NotApplied BUSY = new Outcome.NotApplied(
+            Reason.TIMEOUT,
+            true,
+            "the script did not end before the deadline, after waiting for one of the node's " + THREADS
+                    + " script threads, which other scripts kept busy; nothing was applied");
+    private static final Outcome.NotApplied LATE = new Outcome.NotApplied(
+            Reason.TIMEOUT, true, "the script did not end before the deadline; nothing was applied");
+
     private static final int QUEUE = 4_096;
 
     /** Lua's C functions recurse on this stack. Only the pages that are used take memory. */
@@ -29,6 +40,9 @@ public final class ScriptThreads {
 
     private final Environment.@Nullable Worker worker;
     private final AtomicInteger overdue = new AtomicInteger();
+
+    /** The runs that have a thread or wait for one. */
+    private final AtomicInteger unfinished = new AtomicInteger();
 
     private ScriptThreads(Environment.@Nullable Worker worker) {
         this.worker = worker;
@@ -56,7 +70,7 @@ public final class ScriptThreads {
      * @param done runs on the script's thread, unless the run was cancelled
      */
     public <T> @Nullable Run offer(Function<BooleanSupplier, T> task, Consumer<T> done) {
-        Run run = new Run();
+        Run run = new Run(unfinished.incrementAndGet() > THREADS);
         run.work = () -> {
             T result = task.apply(run::isCancelled);
             if (run.state.compareAndSet(State.RUNNING, State.ENDED)) {
@@ -65,7 +79,11 @@ public final class ScriptThreads {
                 overdue.decrementAndGet();
             }
         };
-        return worker != null && worker.offer(run::start) ? run : null;
+        if (worker != null && worker.offer(run::start)) {
+            return run;
+        }
+        unfinished.decrementAndGet();
+        return null;
     }
 
     private enum State {
@@ -77,12 +95,23 @@ public final class ScriptThreads {
     public final class Run {
         private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
         private volatile Runnable work = () -> {};
+        private final boolean waited;
+
+        private Run(boolean waited) {
+            this.waited = waited;
+        }
+
+        /** The error for a run whose deadline has come. */
+        public Outcome.NotApplied timeout() {
+            return waited ? BUSY : LATE;
+        }
 
         private void start() {
             Runnable started = work;
             if (state.compareAndSet(State.WAITING, State.RUNNING)) {
                 started.run();
             }
+            unfinished.decrementAndGet();
         }
 
         private boolean isCancelled() {

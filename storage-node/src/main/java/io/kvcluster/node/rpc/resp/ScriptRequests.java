@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kvcluster.node.access.Requirement;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.redis.DeclaredKeys;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.RedisCommand;
@@ -125,14 +124,12 @@ final class ScriptRequests {
                             }
                         }));
         if (run == null) {
-            refused.accept(new Outcome.NotApplied(
-                    Reason.OVERLOADED, true, "too many scripts are waiting; nothing was applied"));
+            refused.accept(ScriptThreads.QUEUE_FULL);
             return;
         }
         timeout.add(() -> {
             run.cancel();
-            refused.accept(new Outcome.NotApplied(
-                    Reason.TIMEOUT, true, "the script did not end before the deadline; nothing was applied"));
+            refused.accept(run.timeout());
         });
         loop.schedule(deadlineNanos - services.clock().nanos(), () -> {
             if (!timeout.isEmpty()) {
