@@ -116,7 +116,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         this.receipt = request == null ? null : new Receipt(term, txn, request);
         this.attempt = keys.size() == 1 ? null : term.decisions.begin();
         this.home = new KeyLoad(term, this, keysOf(term.partition));
-        this.timeout = term.beforeDeadline(callback, () -> refused(LeaderRefusal.LOCK_TIMEOUT));
+        this.timeout = term.beforeDeadline(callback, this::onTimeout);
         term.begin(this);
     }
 
@@ -368,8 +368,16 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                                     evaluated = effects;
                                     decide();
                                 })));
-        if (scripts == null) {
-            refused(LeaderRefusal.OVERLOADED);
+        if (scripts == null && abort()) {
+            callback.failed(ScriptThreads.QUEUE_FULL);
+        }
+    }
+
+    private void onTimeout() {
+        if (scripts == null || evaluated != null) {
+            refused(LeaderRefusal.LOCK_TIMEOUT);
+        } else if (abort()) {
+            callback.failed(scripts.timeout());
         }
     }
 
