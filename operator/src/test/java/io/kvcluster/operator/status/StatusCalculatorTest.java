@@ -273,13 +273,15 @@ class StatusCalculatorTest {
                 .edit(
                         "demo-2",
                         report -> report.refusedRedisCommands = List.of(
+                                new RefusedRedisCommand("eval", "scripts"),
                                 new RefusedRedisCommand("lpush", "unsupported"),
                                 new RefusedRedisCommand("zadd", "unsupported"))));
 
         assertThat(conditions(status)).contains("Warning=True RedisCommandsRefused");
         assertThat(status.phase()).isEqualTo("Ready");
         assertThat(condition(status, "Warning").getMessage())
-                .endsWith("FLUSHDB (needs spec.resp.allowFlushAll); LPUSH, ZADD (not supported)");
+                .endsWith("FLUSHDB (needs spec.resp.allowFlushAll); EVAL (needs the permission Script in spec.security.access,"
+                        + " or spec.resp.scripts for all clients); LPUSH, ZADD (not supported)");
     }
 
     @Test

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The sender of one request or stream. Every check uses the current rules and time. Thread-safe. */
 public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
-    /** Returns the caller that may do everything, for a node without a security volume. */
+    /** Returns the caller that may use all keys and endpoints, for a node without a security volume. */
     public static Caller unchecked() {
         return Unchecked.INSTANCE;
     }
@@ -21,6 +21,9 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
 
     /** Whether {@link #check} would pass for {@link Requirement#IDENTITY}. Records nothing. */
     public abstract boolean isAdmitted();
+
+    /** Whether it has the permission Script. Unlike the others, that needs a valid credential in every mode. */
+    public abstract boolean mayRunScripts();
 
     /** Returns true if the credential expires within the given time. */
     public abstract boolean expiresWithin(Duration time);
@@ -62,6 +65,11 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
         @Override
         public boolean isAdmitted() {
             return true;
+        }
+
+        @Override
+        public boolean mayRunScripts() {
+            return false;
         }
 
         @Override

@@ -109,6 +109,21 @@ final class CheckedCaller extends Caller {
     }
 
     @Override
+    public boolean mayRunScripts() {
+        Policy policy = authenticator.policy();
+        if (policy.isDisabled()) {
+            return false;
+        }
+        Principal principal = principal(policy);
+        Outcome.NotApplied denial = denial(principal, Need.SCRIPT, NO_KEY);
+        if (denial != null && policy.isEnforced()) {
+            authenticator.audit.rejected(
+                    denial.reason(), true, identity(principal), address, Need.SCRIPT.permission, "script");
+        }
+        return denial == null;
+    }
+
+    @Override
     boolean allows(Need need, byte[] prefix) {
         Policy policy = authenticator.policy();
         return !policy.isEnforced() || denial(principal(policy), need, prefix) == null;

@@ -15,17 +15,19 @@ import java.util.stream.Stream;
  *
  * @param resemblesPattern whether a prefix looks like a glob or a regular expression
  */
-record Grants(List<KeyRange> read, List<KeyRange> write, boolean replicate, boolean admin, boolean resemblesPattern) {
+record Grants(List<KeyRange> read, List<KeyRange> write, boolean replicate, boolean script, boolean admin, boolean resemblesPattern) {
     private static final CharMatcher PATTERN_SYNTAX = CharMatcher.anyOf("*?^$%[{");
     private static final List<KeyRange> ALL_KEYS = List.of(KeyRange.withPrefix(new byte[0]));
 
     /** For the calls that another node relays: reads, and the start of a repair. */
-    static final Grants RELAY = new Grants(ALL_KEYS, List.of(), false, true, false);
+    static final Grants RELAY = new Grants(ALL_KEYS, List.of(), false, false, true, false);
 
     static Grants of(AccessRule rule) {
         List<Permission> allow = rule.getAllowList();
+        // Must: Admin does not include it. Scripts run native code, so no rule allows them without naming them.
+        boolean script = allow.contains(Permission.SCRIPT);
         if (allow.contains(Permission.ADMIN)) {
-            return new Grants(ALL_KEYS, ALL_KEYS, true, true, false);
+            return new Grants(ALL_KEYS, ALL_KEYS, true, script, true, false);
         }
         List<KeyRange> ranges = rule.getPrefixesCount() == 0
                 ? ALL_KEYS
@@ -38,6 +40,7 @@ record Grants(List<KeyRange> read, List<KeyRange> write, boolean replicate, bool
                 allow.contains(Permission.READ) ? ranges : List.of(),
                 allow.contains(Permission.WRITE) ? ranges : List.of(),
                 allow.contains(Permission.REPLICATE),
+                script,
                 false,
                 rule.getPrefixesList().stream().anyMatch(PATTERN_SYNTAX::matchesAnyOf));
     }
@@ -47,6 +50,7 @@ record Grants(List<KeyRange> read, List<KeyRange> write, boolean replicate, bool
                 Stream.concat(read.stream(), other.read.stream()).toList(),
                 Stream.concat(write.stream(), other.write.stream()).toList(),
                 replicate || other.replicate,
+                script || other.script,
                 admin || other.admin,
                 resemblesPattern || other.resemblesPattern);
     }
@@ -58,6 +62,7 @@ record Grants(List<KeyRange> read, List<KeyRange> write, boolean replicate, bool
             case READ, READ_FOR_CONDITION, READ_ALL -> covers(read, prefix);
             case WRITE -> covers(write, prefix);
             case REPLICATE -> replicate;
+            case SCRIPT -> script;
             case ADMIN -> admin;
         };
     }

@@ -8,6 +8,7 @@ enum Need {
     READ_ALL("Read", "lacks the permission Read for all keys, which listing a partition needs"),
     WRITE("Write", "lacks the permission Write for this key"),
     REPLICATE("Replicate", "lacks the permission Replicate"),
+    SCRIPT("Script", "lacks the permission Script"),
     ADMIN("Admin", "lacks the permission Admin");
 
     final String permission;

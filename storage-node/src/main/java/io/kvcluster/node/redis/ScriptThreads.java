@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs scripts on a fixed number of threads, which bounds their CPU time and native memory. Thread-safe. */
 public final class ScriptThreads {
-    public static final ScriptThreads OFF = new ScriptThreads(null);
+    public static final ScriptThreads OFF = new ScriptThreads(null, () -> false);
     public static final int THREADS = 2;
 
-    /** Retryable, because the setting is rolled out one node at a time. */
+    /** Retryable, because settings and access rules reach one node at a time. */
     public static final Outcome.NotApplied NOT_ON_LEADER = new Outcome.NotApplied(
             Reason.NOT_BUILT,
             true,
-            "scripts are disabled on the leader of the script's first key; wait until spec.resp.scripts is rolled out");
+            "scripts are disabled on the leader of the script's first key; wait until spec.resp.scripts or the access rule with Script has reached all nodes");
 
     public static final Outcome.NotApplied QUEUE_FULL = new Outcome.NotApplied(
             Reason.OVERLOADED, true, "too many scripts are waiting for the node's script threads; nothing was applied");
@@ -39,23 +39,31 @@ public final class ScriptThreads {
     private static final int STACK_BYTES = 16 << 20;
 
     private final Environment.@Nullable Worker worker;
+    private final BooleanSupplier enabled;
     private final AtomicInteger overdue = new AtomicInteger();
 
     /** The runs that have a thread or wait for one. */
     private final AtomicInteger unfinished = new AtomicInteger();
 
-    private ScriptThreads(Environment.@Nullable Worker worker) {
+    public ScriptThreads(Environment.@Nullable Worker worker, BooleanSupplier enabled) {
         this.worker = worker;
+        this.enabled = enabled;
     }
 
-    /** Loads the native library. */
+    /** For a node on which every client may run scripts. Loads the native library. */
     public static ScriptThreads start(Environment environment) {
         Interpreter.preload();
-        return new ScriptThreads(environment.newWorker("script", THREADS, QUEUE, STACK_BYTES));
+        return onDemand(environment, () -> true);
     }
 
+    /** The first run starts a thread and loads the native library. */
+    public static ScriptThreads onDemand(Environment environment, BooleanSupplier enabled) {
+        return new ScriptThreads(environment.newWorker("script", THREADS, QUEUE, STACK_BYTES), enabled);
+    }
+
+    /** Whether a leader may run a script. The client's node has checked the caller. */
     public boolean isEnabled() {
-        return worker != null;
+        return enabled.getAsBoolean();
     }
 
     /** The threads that are still busy with a cancelled run. It stops at its next instruction. */

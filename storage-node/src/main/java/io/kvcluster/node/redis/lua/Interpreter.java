@@ -5,6 +5,7 @@ import com.google.common.io.Resources;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.redis.ReplyException;
+import io.kvcluster.node.seams.NativeLibraries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
@@ -90,6 +91,7 @@ public final class Interpreter {
 
     /** Loads the native library, so that a failure stops the node's start instead of a request. */
     public static void preload() {
+        LuaLibrary.load();
         with(() -> false, _ -> Reply.NIL);
     }
 
@@ -100,9 +102,12 @@ public final class Interpreter {
 
     /** Returns the error reply, or null if the source is valid. */
     public static @Nullable String compile(byte[] source) {
-        return with(() -> false, interpreter -> interpreter.execute(source, List.of(), 0)) instanceof Reply.Error error
-                ? error.text()
-                : null;
+        try {
+            Reply reply = with(() -> false, interpreter -> interpreter.execute(source, List.of(), 0));
+            return reply instanceof Reply.Error error ? error.text() : null;
+        } catch (ScriptLimitException failed) {
+            return "ERR the script " + failed.getMessage();
+        }
     }
 
     /**
@@ -133,6 +138,11 @@ public final class Interpreter {
     }
 
     private static Reply with(BooleanSupplier cancelled, Function<Interpreter, Reply> task) {
+        try {
+            LuaLibrary.load();
+        } catch (NativeLibraries.Unavailable failed) {
+            throw new ScriptLimitException("was not run, because the node " + failed.getMessage());
+        }
         Interpreter interpreter = Objects.requireNonNullElseGet(IDLE.poll(), Interpreter::new);
         interpreter.budget = new ScriptBudget(cancelled);
         Loan loan = new Loan(interpreter, cancelled);

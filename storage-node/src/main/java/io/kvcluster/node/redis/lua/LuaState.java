@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.kvcluster.node.seams.NativeLibraries;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -28,7 +27,7 @@ final class LuaState {
     private static final int SCRATCH_BYTES = 4096;
     private static final int HOOK_MASK_COUNT = 8;
     private static final Linker LINKER = Linker.nativeLinker();
-    private static final SymbolLookup LIBRARY = NativeLibraries.load("lua51", "Lua scripts");
+    private static final SymbolLookup LIBRARY = LuaLibrary.load();
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
     /** Fits each function of up to four integers or pointers, because amd64 and arm64 pass those in registers. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kvcluster.node.access.Requirement;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.redis.DeclaredKeys;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.redis.RedisCommand;
@@ -23,6 +24,11 @@ import java.util.function.Function;
 
 /** Serves SCRIPT, finds the sources for EVALSHA, and runs scripts that need no keys. */
 final class ScriptRequests {
+    private static final String DISABLED = "scripts are disabled for this client; " + Refusals.SCRIPTS_ADVICE;
+
+    static final Outcome.NotApplied REVOKED =
+            new Outcome.NotApplied(Reason.FORBIDDEN, false, DISABLED + "; nothing was applied");
+
     private static final byte[] COMPILE_ERROR = ("-" + Scripts.COMPILE_ERROR).getBytes(US_ASCII);
 
     private final RespServices services;
@@ -33,17 +39,23 @@ final class ScriptRequests {
         this.loop = loop;
     }
 
-    /** @throws ReplyException if the command needs scripts and they are off, or its source is too large */
-    void check(Invocation call) {
-        if (call.command().group() == RedisCommand.Group.SCRIPTS
-                && !services.scripts().isEnabled()) {
-            throw new ReplyException(
-                    "ERR scripts are disabled; set spec.resp.scripts to true if all clients are trusted",
-                    Refusals.Cause.SCRIPTS);
+    /** @throws ReplyException if the command needs scripts and the client may not use them, or its source is too large */
+    void check(Client client, Invocation call) {
+        if (call.command().group() == RedisCommand.Group.SCRIPTS && !isAllowed(client)) {
+            throw new ReplyException("ERR " + DISABLED, Refusals.Cause.SCRIPTS);
         }
         if (call.command().isScript()) {
             Scripts.checkSize(call.argument(1));
         }
+    }
+
+    /** <b>Must</b>: checked when the commands run, because the permission may have been revoked since they were queued. */
+    boolean areRevoked(Client client, List<Invocation> commands) {
+        return commands.stream().anyMatch(each -> each.command().isScript()) && !isAllowed(client);
+    }
+
+    private boolean isAllowed(Client client) {
+        return services.settings().scripts() || client.caller().mayRunScripts();
     }
 
     /** False for a script that may use other keys than its KEYS. */
