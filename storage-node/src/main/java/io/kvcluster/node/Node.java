@@ -1,5 +1,6 @@
 package io.kvcluster.node;
 
+import io.kvcluster.node.access.ScriptGrants;
 import io.kvcluster.node.admin.BackupService;
 import io.kvcluster.node.admin.NodeAdminService;
 import io.kvcluster.node.admin.NodeStatusReport;
@@ -182,8 +183,9 @@ final class Node {
         remoteCluster = new GrpcRemoteCluster(
                 eventLoops, environment.clock(), 2 * link.memoryBytes() + Limits.PEER_MESSAGE_BYTES, security.volume());
         ScriptThreads scripts = config.resp()
-                .filter(port -> port.settings().scripts())
-                .map(_ -> ScriptThreads.start(environment))
+                .map(port -> port.settings().scripts()
+                        ? ScriptThreads.start(environment)
+                        : ScriptThreads.onDemand(environment, ScriptGrants.exist(security.volume())))
                 .orElse(ScriptThreads.OFF);
         StoreConfig store = StoreConfig.of(partitions, config.durability(), cacheBytes);
         core = new NodeCore(

@@ -80,6 +80,10 @@ final class Programs {
      * @param done may run before this method returns
      */
     void run(Client client, List<Invocation> commands, List<Transaction.Condition> watched, Consumer<Result> done) {
+        if (scripts.areRevoked(client, commands)) {
+            done.accept(new Failed(ScriptRequests.REVOKED));
+            return;
+        }
         long deadlineNanos = services.newDeadline();
         scripts.resolve(commands, resolved -> {
             RedisProgram program = client.program(resolved);

@@ -108,7 +108,7 @@ final class Session {
                 login.require();
             }
             Invocation call = Invocation.of(client.database(), request.arguments());
-            scripts.check(call);
+            scripts.check(client, call);
             return queueing && !NEVER_QUEUED.contains(word) ? queue(call, request) : dispatch(call, queueing);
         } catch (ReplyException error) {
             if (word.equals("exec") && queueing) {
