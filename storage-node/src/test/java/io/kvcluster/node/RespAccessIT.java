@@ -105,8 +105,6 @@ class RespAccessIT {
                 Map.of(
                         "KV_RESP_PORT",
                         "6379",
-                        "KV_RESP_SCRIPTS",
-                        "true",
                         "KV_RESP_ALLOW_FLUSH_ALL",
                         "true",
                         "KV_RESP_SPLIT_LARGE_TRANSACTIONS",
@@ -132,14 +130,19 @@ class RespAccessIT {
         });
     }
 
-    /** @param demoted these users lose Write; the user W loses its rule */
     private void mount(Set<String> demoted) throws IOException {
+        mount(demoted, tokens.keySet());
+    }
+
+    /** @param demoted these users lose Write; the user W loses its rule */
+    private void mount(Set<String> demoted, Set<String> withScripts) throws IOException {
         AccessRule[] rules = tokens.keySet().stream()
                 .filter(user -> !(user.equals("W") && demoted.contains(user)))
                 .map(user -> AccessRule.newBuilder()
                         .setUser(user.toLowerCase(Locale.ROOT))
                         .addTokenSha256(tokens.get(user).sha256())
                         .addPrefixes("shop/")
+                        .addAllAllow(withScripts.contains(user) ? List.of(Permission.SCRIPT) : List.of())
                         .addAllAllow(Stream.of(Permission.READ, Permission.WRITE)
                                 .filter(each -> (demoted.contains(user) ? "R" : user)
                                         .contains(each.name().substring(0, 1)))
@@ -149,14 +152,13 @@ class RespAccessIT {
         SecurityVolume next = TestVolumes.volume(CA, PeerTlsStage.STRICT, ClientAuthMode.REQUIRED, rules);
         TestVolumes.write(next, volume);
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> new String(
-                                URI.create("http://" + nodes.address(0) + ":8080/metrics")
-                                        .toURL()
-                                        .openStream()
-                                        .readAllBytes(),
-                                UTF_8)
-                        .contains("kvstore_security_revision "
-                                + (double) next.settings().getRevision() + "\n"));
+                .untilAsserted(() -> {
+                    for (int node = 0; node < 3; node++) {
+                        assertThat(URI.create("http://" + nodes.address(node) + ":8080/metrics").toURL().openStream())
+                                .asString(UTF_8)
+                                .contains("kvstore_security_revision " + (double) next.settings().getRevision() + "\n");
+                    }
+                });
     }
 
     @AfterAll
@@ -275,6 +277,28 @@ class RespAccessIT {
                             "eval return(redis.call('get',ARGV[1]))or(redis.call('get',ARGV[2])) 0 shop/warm0 other/k"))
                     .as("a key that only an incomplete run names")
                     .isEqualTo("v");
+        }
+    }
+
+    @Test
+    void scriptsAreGrantedAndRevokedOnOpenConnections() throws Exception {
+        String increment = "eval return(redis.call('incr',KEYS[1])) 1 shop/scripted";
+        mount(Set.of(), Set.of());
+        try (Connection client = login("RW");
+                Connection other = login("R")) {
+            assertThat(send(client, increment)).startsWith("ERR").contains("permission Script", "spec.resp.scripts");
+
+            mount(Set.of(), Set.of("RW"));
+            assertThat(send(client, increment)).isEqualTo("1");
+            assertThat(send(other, "eval_ro return 1 shop/scripted")).contains("scripts are disabled");
+            send(client, "multi");
+            assertThat(send(client, increment)).isEqualTo("QUEUED");
+
+            mount(Set.of(), Set.of("R"));
+            assertThat(send(client, "exec")).startsWith("NOPERM").contains("permission Script");
+            Stream.of(increment, "evalsha 0 0", "script load return", "script exists x")
+                    .forEach(command -> assertThat(send(client, command)).contains("scripts are disabled"));
+            assertThat(send(client, "get shop/scripted")).isEqualTo("1");
         }
     }
 

@@ -222,7 +222,7 @@ class RespIT {
                                 "redis.call('set', KEYS[1], 'v') local s = (' '):rep(4e6) .. 1 while s + 0 do end",
                                 1,
                                 "slow"))
-                        .hasMessageContaining("TRYAGAIN");
+                        .hasMessageContainingAll("TRYAGAIN", "the script did not end");
             }
             assertThat(jedis.eval("return redis.call('incr', KEYS[1])", 1, "slow"))
                     .isEqualTo(1L);

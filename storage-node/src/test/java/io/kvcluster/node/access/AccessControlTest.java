@@ -40,6 +40,7 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +104,31 @@ class AccessControlTest {
             assertThat(denial.reason()).as(header).isEqualTo(Reason.UNAUTHENTICATED);
             assertThat(denial.message()).doesNotContain(secret);
         }
+    }
+
+    @Test
+    void onlyARuleThatNamesScriptAllowsScripts() {
+        BooleanSupplier granted = ScriptGrants.exist(security);
+        Caller user = bearer(TOKEN.reveal());
+        Caller anonymous = authenticate(new Evidence(true, List.of(), null, "10.0.0.1"));
+        AccessRule admin = USER.toBuilder().addAllow(Permission.ADMIN).build();
+        AccessRule script = AccessRule.newBuilder().setUser("shop").addAllow(Permission.SCRIPT).build();
+        for (ClientAuthMode mode : List.of(ClientAuthMode.REQUIRED, ClientAuthMode.PERMISSIVE)) {
+            adopt(mode, admin);
+            assertThat(List.of(user.mayRunScripts(), granted.getAsBoolean())).containsOnly(false);
+            adopt(mode, admin.toBuilder().addAllow(Permission.SCRIPT).build());
+            assertThat(user.mayRunScripts()).isTrue();
+            adopt(mode, USER, script);
+            assertThat(List.of(user.mayRunScripts(), granted.getAsBoolean())).containsOnly(true);
+            assertThat(anonymous.mayRunScripts()).isFalse();
+        }
+        adopt(ClientAuthMode.DISABLED, USER, script);
+        assertThat(List.of(
+                        user.mayRunScripts(),
+                        anonymous.mayRunScripts(),
+                        granted.getAsBoolean(),
+                        Caller.unchecked().mayRunScripts()))
+                .containsOnly(false);
     }
 
     @Test

@@ -3,7 +3,10 @@ package io.kvcluster.node.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.redis.RedisSettings;
+import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.rpc.resp.MemoryConnection;
+import io.kvcluster.node.seams.Environment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -156,6 +159,44 @@ class RespScriptsTest extends RespScript {
                         .getLast())
                 .matches("-EXECABORT.*|-ERR.*nothing was applied");
         assertThat(run(script, "DBSIZE", "INCR before")).containsExactly("0", "1");
+    }
+
+    /** Threads that start no task until they are released. */
+    private static final class BusyThreads implements Environment.Worker {
+        private final List<Runnable> waiting = new ArrayList<>();
+        private boolean released;
+
+        @Override
+        public boolean offer(Runnable task) {
+            waiting.add(task);
+            if (released) {
+                waiting.forEach(Runnable::run);
+                waiting.clear();
+            }
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EVAL \"return redis.call('incr', KEYS[1])\" 1 n", "EVAL 'return 1' 0"})
+    void aScriptThatWaitsForBusyThreadsNamesThem(String eval) {
+        BusyThreads busy = new BusyThreads();
+        script.cluster.scriptThreads = _ -> new ScriptThreads(busy, () -> true);
+        restart(script);
+        for (int i = 0; i < ScriptThreads.THREADS; i++) {
+            script.cluster.scripts.values().forEach(threads -> threads.offer(_ -> "other", _ -> {}));
+        }
+
+        for (SimMachine node : script.cluster.machines) {
+            assertThat(run(script, node, eval).getFirst())
+                    .startsWith("-TRYAGAIN TIMEOUT")
+                    .contains("script threads, which other scripts kept busy");
+        }
+        busy.released = true;
+        assertThat(run(script, eval)).containsExactly("1");
     }
 
     /** Two such semaphores could both count no holder. */

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -58,6 +59,8 @@ final class SimCluster {
 
     /** Applies to the processes that start afterwards. */
     boolean runsScripts;
+
+    Function<SimEnvironment, ScriptThreads> scriptThreads = ScriptThreads::start;
 
     final RandomGenerator random;
     final SimNetwork<PeerFrame> network;
@@ -144,7 +147,7 @@ final class SimCluster {
                 setup.backup(),
                 setup.restore().map(RestoreScript.Source::archive),
                 setup.site().map(site -> site.wan().client(machine(machine))).orElse(RemoteCluster.NONE),
-                scripts.compute(machine, (_, _) -> runsScripts ? ScriptThreads.start(environment) : ScriptThreads.OFF));
+                scripts.compute(machine, (_, _) -> runsScripts ? scriptThreads.apply(environment) : ScriptThreads.OFF));
     }
 
     /**
