@@ -151,14 +151,16 @@ class RespAccessIT {
                 .toArray(AccessRule[]::new);
         SecurityVolume next = TestVolumes.volume(CA, PeerTlsStage.STRICT, ClientAuthMode.REQUIRED, rules);
         TestVolumes.write(next, volume);
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> {
-                    for (int node = 0; node < 3; node++) {
-                        assertThat(URI.create("http://" + nodes.address(node) + ":8080/metrics").toURL().openStream())
-                                .asString(UTF_8)
-                                .contains("kvstore_security_revision " + (double) next.settings().getRevision() + "\n");
-                    }
-                });
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            for (int node = 0; node < 3; node++) {
+                assertThat(URI.create("http://" + nodes.address(node) + ":8080/metrics")
+                                .toURL()
+                                .openStream())
+                        .asString(UTF_8)
+                        .contains("kvstore_security_revision "
+                                + (double) next.settings().getRevision() + "\n");
+            }
+        });
     }
 
     @AfterAll

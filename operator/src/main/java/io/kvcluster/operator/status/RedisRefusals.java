@@ -43,7 +43,8 @@ final class RedisRefusals {
         return switch (cause) {
             case "unsupported" -> "not supported";
             case "limit" -> "beyond a limit, which the node's log names";
-            case "scripts" -> "needs the permission Script in spec.security.access, or spec.resp.scripts for all clients";
+            case "scripts" ->
+                "needs the permission Script in spec.security.access, or spec.resp.scripts for all clients";
             default -> "needs spec.resp." + cause;
         };
     }

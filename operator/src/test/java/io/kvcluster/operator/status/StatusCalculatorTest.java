@@ -280,8 +280,9 @@ class StatusCalculatorTest {
         assertThat(conditions(status)).contains("Warning=True RedisCommandsRefused");
         assertThat(status.phase()).isEqualTo("Ready");
         assertThat(condition(status, "Warning").getMessage())
-                .endsWith("FLUSHDB (needs spec.resp.allowFlushAll); EVAL (needs the permission Script in spec.security.access,"
-                        + " or spec.resp.scripts for all clients); LPUSH, ZADD (not supported)");
+                .endsWith(
+                        "FLUSHDB (needs spec.resp.allowFlushAll); EVAL (needs the permission Script in spec.security.access,"
+                                + " or spec.resp.scripts for all clients); LPUSH, ZADD (not supported)");
     }
 
     @Test

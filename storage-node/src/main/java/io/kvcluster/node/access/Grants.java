@@ -15,7 +15,13 @@ import java.util.stream.Stream;
  *
  * @param resemblesPattern whether a prefix looks like a glob or a regular expression
  */
-record Grants(List<KeyRange> read, List<KeyRange> write, boolean replicate, boolean script, boolean admin, boolean resemblesPattern) {
+record Grants(
+        List<KeyRange> read,
+        List<KeyRange> write,
+        boolean replicate,
+        boolean script,
+        boolean admin,
+        boolean resemblesPattern) {
     private static final CharMatcher PATTERN_SYNTAX = CharMatcher.anyOf("*?^$%[{");
     private static final List<KeyRange> ALL_KEYS = List.of(KeyRange.withPrefix(new byte[0]));
 

@@ -74,7 +74,9 @@ final class HashCommands {
         }
         byte[] before = field(call, data);
         byte[] sum = LongDouble.add(
-                before == null ? LongDouble.ZERO : LongDouble.parse(before, "ERR hash value is not a float", data), by, data);
+                before == null ? LongDouble.ZERO : LongDouble.parse(before, "ERR hash value is not a float", data),
+                by,
+                data);
         setField(call, data, sum);
         return Reply.of(sum);
     }

@@ -32,8 +32,9 @@ public final class Refusals {
     /** @param command in lower case */
     public record Kind(String command, Cause cause, long count, long lastNanos) {}
 
-    public static final String SCRIPTS_ADVICE = "grant the client's identity the permission Script in spec.security.access,"
-            + " or set spec.resp.scripts to true if all clients are trusted";
+    public static final String SCRIPTS_ADVICE =
+            "grant the client's identity the permission Script in spec.security.access,"
+                    + " or set spec.resp.scripts to true if all clients are trusted";
 
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
     private static final long RECENT_NANOS = TimeUnit.HOURS.toNanos(1);

@@ -90,7 +90,8 @@ final class ScriptKeys {
             throw new Workspace.Abort(Reason.INVALID_OPERATION, "the script lists keys");
         }
         listed = true;
-        data.addWork(glob.work(held.keySet().stream().mapToLong(key -> key.bytes().length).sum()));
+        data.addWork(glob.work(
+                held.keySet().stream().mapToLong(key -> key.bytes().length).sum()));
         SortedSet<Key> found = new TreeSet<>(before);
         held.keySet().stream().filter(key -> data.database.matches(key, glob)).forEach(found::add);
         found.removeIf(key -> notes.deleted.contains(key) || (isHeld(key) && data.find(key) == null));

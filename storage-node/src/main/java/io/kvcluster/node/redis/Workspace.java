@@ -62,7 +62,9 @@ final class Workspace {
 
         /** For an error that Redis would not have had. */
         Abort(ReplyException error) {
-            this(Reason.INVALID_OPERATION, "a command was refused: " + error.text().replaceFirst("^ERR ", ""));
+            this(
+                    Reason.INVALID_OPERATION,
+                    "a command was refused: " + error.text().replaceFirst("^ERR ", ""));
         }
     }
 

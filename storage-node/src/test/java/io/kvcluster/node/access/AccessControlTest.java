@@ -112,7 +112,10 @@ class AccessControlTest {
         Caller user = bearer(TOKEN.reveal());
         Caller anonymous = authenticate(new Evidence(true, List.of(), null, "10.0.0.1"));
         AccessRule admin = USER.toBuilder().addAllow(Permission.ADMIN).build();
-        AccessRule script = AccessRule.newBuilder().setUser("shop").addAllow(Permission.SCRIPT).build();
+        AccessRule script = AccessRule.newBuilder()
+                .setUser("shop")
+                .addAllow(Permission.SCRIPT)
+                .build();
         for (ClientAuthMode mode : List.of(ClientAuthMode.REQUIRED, ClientAuthMode.PERMISSIVE)) {
             adopt(mode, admin);
             assertThat(List.of(user.mayRunScripts(), granted.getAsBoolean())).containsOnly(false);

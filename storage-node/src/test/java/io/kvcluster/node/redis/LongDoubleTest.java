@@ -54,7 +54,8 @@ class LongDoubleTest {
         RandomGenerator random = new SplittableRandom(1);
         for (int i = 0; i < 2_000; i++) {
             BigDecimal one = BigDecimal.valueOf(random.nextLong() >> random.nextInt(64), random.nextInt(-30, 40));
-            BigDecimal other = BigDecimal.valueOf(random.nextLong(), random.nextInt(-10, 40)).add(one.negate());
+            BigDecimal other = BigDecimal.valueOf(random.nextLong(), random.nextInt(-10, 40))
+                    .add(one.negate());
             BigDecimal sum = round(round(one).add(round(other))).setScale(17, RoundingMode.HALF_EVEN);
             assertThat(add(one.toString(), other.toString()))
                     .as("%s + %s", one, other)

@@ -220,7 +220,8 @@ class RespScriptsTest extends RespScript {
             pcall(redis.setresp, 3)                     | eval limit
             """)
     void aRefusalIsCountedAndLeavesNoWriteEvenIfTheScriptHidesTheError(String call, String refusal) {
-        List<String> replies = run(script, "EVAL \"redis.call('set', 'computed', 1) " + call + " return 1\" 1 z", "DBSIZE");
+        List<String> replies =
+                run(script, "EVAL \"redis.call('set', 'computed', 1) " + call + " return 1\" 1 z", "DBSIZE");
         assertThat(replies.getFirst()).startsWith("-ERR").endsWith("nothing was applied");
         assertThat(replies.getLast()).isEqualTo("0");
         assertThat(refusals(LinkScript.first(script))).containsExactly(refusal);

@@ -399,8 +399,7 @@ public final class Interpreter {
                 new MessagePackDecoder(lua, this::checkLimits, values.stringArgument(1))
                         .push(values.numberArgument(2), values.numberArgument(3));
             case "spend" -> budget.spend((long) values.numberArgument(1));
-            case "unsupported" ->
-                throw new ScriptLimitException("uses " + values.text(1) + ", which is not supported");
+            case "unsupported" -> throw new ScriptLimitException("uses " + values.text(1) + ", which is not supported");
             default -> new BitLibrary(lua, values).call(function);
         }
     }

@@ -225,7 +225,8 @@ final class PatternMatcher {
         if (captureEnds[index] == POSITION || length > textEnd - at) {
             return NO_MATCH;
         }
-        long difference = MemorySegment.mismatch(text, captureStarts[index], captureEnds[index], text, at, (long) at + length);
+        long difference =
+                MemorySegment.mismatch(text, captureStarts[index], captureEnds[index], text, at, (long) at + length);
         budget.spendOnBytes(difference < 0 ? length : difference);
         return difference < 0 ? at + length : NO_MATCH;
     }
@@ -286,7 +287,9 @@ final class PatternMatcher {
             case '.' -> true;
             case '%' -> isInClass(character, patternAt(item + 1));
             case '[' ->
-                pattern[item + 1] == '^' ? !isInSet(character, item + 2, next - 1) : isInSet(character, item + 1, next - 1);
+                pattern[item + 1] == '^'
+                        ? !isInSet(character, item + 2, next - 1)
+                        : isInSet(character, item + 1, next - 1);
             default -> patternAt(item) == character;
         };
     }

@@ -19,7 +19,8 @@ class LuaLibraryTest {
 
         public static void main(String[] arguments) {
             SimWorld world = new SimWorld(1);
-            ScriptThreads.onDemand(new SimEnvironment(world, new SimClock(world), null, "node", "", _ -> {}), () -> true);
+            ScriptThreads.onDemand(
+                    new SimEnvironment(world, new SimClock(world), null, "node", "", _ -> {}), () -> true);
             String architecture = System.setProperty("os.arch", "s390x");
             System.out.println("first: " + Interpreter.compile("return 1".getBytes(UTF_8)));
             System.setProperty("os.arch", architecture);
