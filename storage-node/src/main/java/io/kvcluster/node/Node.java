@@ -168,7 +168,7 @@ final class Node {
                 httpBackend,
                 environment.clock(),
                 rpcLimits,
-                new HttpOrigins(config.allowedOrigins()));
+                new HttpOrigins(config.allowedOrigins(), config.allowedHosts().and(config.ownNames())));
 
         // 2. store recovery, stored ring, peers and replicas
         OperationTelemetry operations = new OperationTelemetry(metrics, tracing);

@@ -209,7 +209,7 @@ class MemoryPressureIT {
                 .setValue(LARGE)
                 .build();
         byte[] head =
-                ("PUT /kv/abandoned HTTP/1.1\r\nHost: node\r\nContent-Type: application/octet-stream\r\nContent-Length: "
+                ("PUT /kv/abandoned HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/octet-stream\r\nContent-Length: "
                                 + LARGE.size() + "\r\n\r\n")
                         .getBytes(StandardCharsets.US_ASCII);
         int rounds = 40;

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("tier2")
 class ShutdownIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final String HEAD = "PUT /kv/a?consistency=strong HTTP/1.1\r\nHost: a\r\nContent-Length: 13\r\n\r\n";
+    private static final String HEAD =
+            "PUT /kv/a?consistency=strong HTTP/1.1\r\nHost: localhost\r\nContent-Length: 13\r\n\r\n";
     private static final String BODY = "{\"value\":\"v\"}";
 
     @Test

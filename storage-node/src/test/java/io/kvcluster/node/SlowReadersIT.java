@@ -107,7 +107,7 @@ class SlowReadersIT {
             socket.setReceiveBufferSize(4 * 1024);
             socket.connect(new InetSocketAddress(nodes.address(0), 8080));
             socket.getOutputStream()
-                    .write("GET /kv/large HTTP/1.1\r\nHost: node\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                    .write("GET /kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         }
         assertOtherClientsAreServed();
     }
@@ -126,7 +126,7 @@ class SlowReadersIT {
             socket.setReceiveBufferSize(4 * 1024);
             socket.connect(new InetSocketAddress(nodes.address(0), 8080));
             socket.getOutputStream()
-                    .write("GET /watch?prefix=&list=true HTTP/1.1\r\nHost: node\r\n\r\n"
+                    .write("GET /watch?prefix=&list=true HTTP/1.1\r\nHost: localhost\r\n\r\n"
                             .getBytes(StandardCharsets.US_ASCII));
         }
         for (int i = 0; i < 20; i++) {

@@ -271,7 +271,7 @@ class WatchIT {
         socket.setReceiveBufferSize(4 * 1024);
         socket.connect(new InetSocketAddress(nodes.address(0), 8080));
         socket.getOutputStream()
-                .write(("GET " + target + " HTTP/1.1\r\nHost: node\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+                .write(("GET " + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
     }
 
     private void closeSockets() throws IOException {

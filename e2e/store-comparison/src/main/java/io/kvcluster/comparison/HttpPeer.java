@@ -84,7 +84,7 @@ final class HttpPeer implements Peer {
         /** Returns true for status 200 and false for 404. */
         private boolean exchange(String method, String key, String headers, byte[] body) throws IOException {
             connectIfIdle();
-            byte[] head = (method + " /kv/" + key + "?consistency=" + level + " HTTP/1.1\r\nHost: kvcluster\r\n"
+            byte[] head = (method + " /kv/" + key + "?consistency=" + level + " HTTP/1.1\r\nHost: localhost\r\n"
                             + headers + END_OF_HEADERS)
                     .getBytes(StandardCharsets.US_ASCII);
             byte[] request = Arrays.copyOf(head, head.length + body.length);

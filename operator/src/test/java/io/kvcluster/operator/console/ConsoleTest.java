@@ -385,7 +385,7 @@ class ConsoleTest {
         console.publishObservation();
         try (java.net.Socket socket = new java.net.Socket("127.0.0.1", console.port())) {
             socket.getOutputStream()
-                    .write((line + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
+                    .write((line + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
                             .getBytes(StandardCharsets.UTF_8));
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 400 ");

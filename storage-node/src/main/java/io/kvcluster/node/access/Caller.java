@@ -25,6 +25,11 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
     /** Whether it has the permission Script. Unlike the others, that needs a valid credential in every mode. */
     public abstract boolean mayRunScripts();
 
+    /** Always false if authentication is disabled. */
+    public final boolean hasValidCredentials() {
+        return !identity().isEmpty() && !expiresWithin(Duration.ZERO);
+    }
+
     /** Returns true if the credential expires within the given time. */
     public abstract boolean expiresWithin(Duration time);
 

@@ -1,11 +1,15 @@
 package io.kvcluster.node.config;
 
 import io.kvcluster.node.storage.log.Durability;
+import io.kvcluster.security.AllowedHosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param httpsPort open only while clientAuth is Permissive or Required
  * @param leaderHttpsPort the same for the single leader; 0 for none
  * @param allowedOrigins additional browser origins that may use the HTTP port, in lower case
+ * @param allowedHosts the Host headers that anonymous callers may send, besides {@link #ownNames}
  * @param experimentFile fault injection file for tests; null disables fault injection
  * @param backup where and how the node archives its partitions
  * @param restore the archive from which a new cluster is loaded
@@ -54,9 +59,11 @@ public record NodeConfig(
         int httpsPort,
         int leaderHttpsPort,
         Set<String> allowedOrigins,
+        AllowedHosts allowedHosts,
         Optional<BackupConfig> backup,
         Optional<ArchiveLocation> restore,
         Optional<RespConfig> resp) {
+    private static final Pattern POD_ADDRESS = Pattern.compile(".*\\.(?<namespace>[^.]+)\\.svc");
 
     /** Lists every invalid setting, each with the variable, the value and the rule. */
     public static final class Invalid extends Exception {
@@ -94,6 +101,7 @@ public record NodeConfig(
                 read.number("KV_HTTPS_PORT", 8443, 0, 65_535),
                 read.number("KV_LEADER_HTTPS_PORT", 0, 0, 65_535),
                 read.origins(),
+                read.hosts(),
                 BackupConfig.read(read),
                 ArchiveLocation.read(read, "KV_RESTORE"),
                 RespConfig.read(read));
@@ -101,6 +109,17 @@ public record NodeConfig(
             throw new Invalid(read.problems());
         }
         return config;
+    }
+
+    /** Returns the names of this pod and of the cluster's Services, with and without the namespace. */
+    public List<String> ownNames() {
+        Stream<String> names =
+                Stream.of(cluster, cluster + "-leader", cluster + "-nodes", name, name + "." + cluster + "-nodes");
+        Matcher pod = POD_ADDRESS.matcher(address);
+        if (pod.matches()) {
+            names = names.flatMap(each -> Stream.of(each, each + "." + pod.group("namespace")));
+        }
+        return Stream.concat(names, Stream.of(address)).toList();
     }
 
     /** One loop per two CPUs leaves capacity for the log writer, the network and garbage collection. */

@@ -1,6 +1,7 @@
 package io.kvcluster.node.config;
 
 import io.kvcluster.node.storage.log.Durability;
+import io.kvcluster.security.AllowedHosts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +105,15 @@ final class Variables {
             }
         }
         return origins;
+    }
+
+    AllowedHosts hosts() {
+        try {
+            return AllowedHosts.parse(text(AllowedHosts.VARIABLE, ""));
+        } catch (IllegalArgumentException invalid) {
+            problems.add(String.valueOf(invalid.getMessage()));
+            return AllowedHosts.DEFAULT;
+        }
     }
 
     int partitions() {

@@ -25,6 +25,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.security.AllowedHosts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +112,7 @@ public final class RpcFixture implements AutoCloseable {
                 backend,
                 CLOCK,
                 limits,
-                new HttpOrigins(Set.of("https://shop.example")));
+                new HttpOrigins(Set.of("https://shop.example"), AllowedHosts.DEFAULT));
     }
 
     /** Returns limits with the heap of a 1Gi pod. */

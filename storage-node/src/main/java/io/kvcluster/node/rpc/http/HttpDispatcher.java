@@ -7,6 +7,8 @@ import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.RpcBackend;
+import io.kvcluster.node.wire.InvalidRequest;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Authenticates a request and checks the requirement of its route before the endpoint can read the body. Thread-safe. */
@@ -29,16 +31,24 @@ final class HttpDispatcher {
         this.probesOnly = probesOnly;
     }
 
-    CompletableFuture<HttpReply> dispatch(HttpCall call, HttpCredentials credentials) {
+    /** @param foreignHost the error for a caller without valid credentials, if the request has a foreign Host */
+    CompletableFuture<HttpReply> dispatch(
+            HttpCall call, HttpCredentials credentials, Optional<InvalidRequest> foreignHost) {
         HttpRoutes.Route route = HttpRoutes.find(call, credentials.connection().isSecure());
         boolean anonymous = route.requirement() == Requirement.ANONYMOUS;
         if (probesOnly && !anonymous) {
             return CompletableFuture.completedFuture(HttpProblems.toResponse(PROBES_ONLY));
         }
         CompletableFuture<Caller> authenticated = new CompletableFuture<>();
-        access.authenticate(anonymous ? credentials.ignored() : credentials.evidence(), authenticated::complete);
+        access.authenticate(
+                anonymous && foreignHost.isEmpty() ? credentials.ignored() : credentials.evidence(),
+                authenticated::complete);
         return call.thread().resume(authenticated).thenCompose(caller -> {
             Outcome.NotApplied denial = caller.check(route.requirement(), route.name());
+            // A denial comes first, because some clients send their credentials only after a challenge.
+            if (denial == null && foreignHost.isPresent() && !caller.hasValidCredentials()) {
+                throw foreignHost.get().toException();
+            }
             return denial == null
                     ? route.endpoint().start(new HttpEndpoints(backend, operations, caller), call)
                     : CompletableFuture.completedFuture(

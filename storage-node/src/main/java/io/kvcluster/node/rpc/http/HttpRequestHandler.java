@@ -219,7 +219,9 @@ final class HttpRequestHandler {
                         channel::watchMemory,
                         thread,
                         clock.nanos());
-                return dispatcher.dispatch(call, credentials).exceptionally(this::problem);
+                return dispatcher
+                        .dispatch(call, credentials, origins.foreignHost(channel.connection(), request))
+                        .exceptionally(this::problem);
             } catch (RuntimeException failure) {
                 return CompletableFuture.completedFuture(problem(failure));
             }

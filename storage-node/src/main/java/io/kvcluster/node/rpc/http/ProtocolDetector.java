@@ -3,6 +3,7 @@ package io.kvcluster.node.rpc.http;
 import io.kvcluster.node.rpc.ClientConnections;
 import io.kvcluster.node.rpc.ClientListener;
 import io.kvcluster.node.rpc.TlsAcceptor;
+import io.kvcluster.security.AllowedHosts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -104,7 +105,10 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
                 kind,
                 certificates,
                 socket.remoteAddress().getHostString(),
-                socket.localAddress().getPort());
+                socket.localAddress().getPort(),
+                AllowedHosts.isLocal(
+                        socket.remoteAddress().getAddress(),
+                        socket.localAddress().getAddress()));
         context.pipeline().replace(this, "http", http.apply(socket, connection));
     }
 }

@@ -336,7 +336,8 @@ class HttpNodeTest {
             assertThat(http.response().header("Connection")).isNull();
             node.http.connections().beginDrain();
 
-            http.sendBytes("GET /nodes HTTP/1.1\r\nHost: a\r\n\r\n".repeat(3).getBytes(StandardCharsets.US_ASCII));
+            http.sendBytes(
+                    "GET /nodes HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(3).getBytes(StandardCharsets.US_ASCII));
 
             assertThat(List.of(http.response(), http.response(), http.response()))
                     .allMatch(response -> response.status() == 200)

@@ -12,6 +12,7 @@ import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.rpc.ScriptedWatcher;
 import io.kvcluster.node.seams.memory.TestMemory;
+import io.kvcluster.security.AllowedHosts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -177,7 +178,7 @@ class HttpWatchTest {
 
     @Test
     void theWildcardLetsNoOriginReadTheStream() {
-        HttpOrigins origins = new HttpOrigins(Set.of("*", "https://shop.example"));
+        HttpOrigins origins = new HttpOrigins(Set.of("*", "https://shop.example"), AllowedHosts.DEFAULT);
 
         assertThat(origins.allows("https://other.example", "node")).isTrue();
         assertThat(origins.mayRead("https://other.example")).isFalse();

@@ -213,12 +213,12 @@ class OtherClientsTest {
         StringBuilder requests = new StringBuilder();
         for (int i = 1_000; i < 2_000; i++) {
             // Every tenth write is chunked, and so runs on a virtual thread instead of the event loop.
-            requests.append("PUT /kv/k HTTP/1.1\r\nHost: a\r\n")
+            requests.append("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\n")
                     .append(
                             i % 10 == 0
                                     ? "Transfer-Encoding: chunked\r\n\r\n4\r\n" + i + "\r\n0\r\n\r\n"
                                     : "Content-Length: 4\r\n\r\n" + i)
-                    .append("GET /kv/k HTTP/1.1\r\nHost: a\r\nAccept: application/octet-stream\r\n\r\n");
+                    .append("GET /kv/k HTTP/1.1\r\nHost: localhost\r\nAccept: application/octet-stream\r\n\r\n");
         }
         try (RawHttp http = new RawHttp(node.http.port())) {
             http.sendBytes(requests.toString().getBytes(UTF_8));

@@ -40,6 +40,7 @@ import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.proto.security.Permission;
+import io.kvcluster.security.AllowedHosts;
 import io.kvcluster.security.CertificateAuthority;
 import io.kvcluster.security.InvalidSecurityFileException;
 import io.kvcluster.security.KeyedCertificate;
@@ -110,7 +111,7 @@ final class SecureHttpFixture implements AutoCloseable {
                 backend,
                 RpcFixture.CLOCK,
                 limits,
-                new HttpOrigins(Set.of(ALLOWED_ORIGIN)),
+                new HttpOrigins(Set.of(ALLOWED_ORIGIN), AllowedHosts.DEFAULT),
                 tls,
                 Duration.ofMillis(50));
     }
