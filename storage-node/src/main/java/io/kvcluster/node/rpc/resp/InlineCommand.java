@@ -4,11 +4,15 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Splits a command that was typed as one line, by the quoting rules of redis-cli. */
 final class InlineCommand {
     private static final String ESCAPES = "nrtba";
     private static final String ESCAPED = "\n\r\t\b\007";
+
+    /** A web page can choose the method of a request to its own origin, and DEL or SET would run before Host arrives. */
+    private static final Pattern HTTP_REQUEST_LINE = Pattern.compile("\\S+ /\\S* HTTP/1\\.[01]\r");
 
     private final String line;
     private int at;
@@ -19,6 +23,9 @@ final class InlineCommand {
 
     /** @param line each character stands for one byte */
     static List<byte[]> split(String line) throws RequestParser.Malformed {
+        if (HTTP_REQUEST_LINE.matcher(line).matches()) {
+            throw new RequestParser.Malformed("this port serves the Redis protocol, not HTTP");
+        }
         InlineCommand reader = new InlineCommand(line);
         List<byte[]> arguments = new ArrayList<>();
         while (reader.at < line.length()) {

@@ -464,7 +464,13 @@ class RespConnectionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"POST / HTTP/1.1", "GET / HTTP/1.1\r\nHost: localhost"})
+    @ValueSource(
+            strings = {
+                "POST / HTTP/1.1",
+                "GET / HTTP/1.1\r\nHost: localhost",
+                "DEL /a HTTP/1.1\r\nHost: localhost",
+                "SET /a HTTP/1.1"
+            })
     void anHttpRequestEndsTheConnectionBeforeItsBody(String head) {
         MemoryConnection client = connect().send(head, "", "SET a 1");
         assertThat(pendingKeys()).isEmpty();
