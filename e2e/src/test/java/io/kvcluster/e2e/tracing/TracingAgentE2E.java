@@ -353,7 +353,7 @@ final class TracingAgentE2E {
         try (Socket socket = new Socket(InetAddress.getByName(host), port)) {
             socket.setSoTimeout((int) PATIENCE.toMillis());
             String text = request + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + headers
-                    + "Content-Length: " + body.length() + "\r\n\r\n" + body;
+                    + "Content-Type: text/plain\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(text.getBytes(UTF_8));
             return Integer.parseInt(new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9));
         }

@@ -13,9 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The value and context of a PUT. The Content-Type determines how the body is read. An octet stream is the raw value.
- * JSON and form types must contain a JSON object with the value. With another type or none, the body is the raw value
- * unless it is such an object.
+ * The value and context of a PUT. <b>Must</b>: the Content-Type alone determines whether the body is the raw value or a
+ * JSON object with the value. Otherwise a raw value that resembles such an object would be altered.
  */
 record HttpContent(byte[] value, ValueType type, byte[] context) {
     private static final List<String> FIELDS = List.of("value", "encoding", HttpKv.VALUE_TYPE, "context");
@@ -25,36 +24,19 @@ record HttpContent(byte[] value, ValueType type, byte[] context) {
     static HttpContent of(HttpCall call) {
         byte[] context = HttpParameters.contextToken(HttpCall.CONTEXT, call.header(HttpCall.CONTEXT));
         MediaType type = call.mediaType();
-        if (type.isBytes()) {
+        if (type.isRaw()) {
             return new HttpContent(
                     call.body().read(Limits.VALUE_BYTES, length -> RequestRules.valueTooLarge("value", length)),
                     ValueType.STRING,
                     context);
         }
         byte[] body = call.body().read(RpcLimits.BODY_BYTES, HttpBody::tooLarge);
-        if (type.isJson()) {
-            return object(call, type.text(body), context);
-        }
-        if (type.isForm() || (type.name().isEmpty() && (body.length == 0 || type.beginsAsJson(body)))) {
-            try {
-                return object(call, type.text(body), context);
-            } catch (InvalidRequestException invalid) {
-                throw invalid.error().reason() == Reason.INVALID_BODY ? withRawBodyAdvice(invalid.error()) : invalid;
-            }
-        }
-        if (type.beginsAsJson(body) && isObject(type, body)) {
-            return object(call, type.text(body), context);
-        }
-        return new HttpContent(RequestRules.value("value", body), ValueType.STRING, context);
-    }
-
-    /** Detects a JSON value object. Browsers send JSON as text/plain by default. */
-    private static boolean isObject(MediaType type, byte[] body) {
         try {
-            HttpJson.requiredText("body", HttpJson.object(type.text(body), FIELDS), "value");
-            return true;
-        } catch (InvalidRequestException other) {
-            return false;
+            return object(call, type.text(body), context);
+        } catch (InvalidRequestException invalid) {
+            throw invalid.error().reason() == Reason.INVALID_BODY && !type.isJson()
+                    ? withRawBodyAdvice(invalid.error())
+                    : invalid;
         }
     }
 

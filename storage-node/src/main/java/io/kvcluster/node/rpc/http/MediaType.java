@@ -41,8 +41,9 @@ record MediaType(String name, String declaredCharset) {
         return new MediaType(parts[0].strip().toLowerCase(Locale.ROOT), charset);
     }
 
-    boolean isBytes() {
-        return name.equals("application/octet-stream");
+    /** Returns true if the body is the value itself. Clients send a form type or none unless told otherwise. */
+    boolean isRaw() {
+        return !name.isEmpty() && !isJson() && !isForm();
     }
 
     boolean isJson() {
@@ -50,7 +51,7 @@ record MediaType(String name, String declaredCharset) {
     }
 
     /** Returns true for form types, including the default type of {@code curl -d}. */
-    boolean isForm() {
+    private boolean isForm() {
         return name.equals("application/x-www-form-urlencoded") || name.equals("multipart/form-data");
     }
 
@@ -88,16 +89,6 @@ record MediaType(String name, String declaredCharset) {
                     "the body is not valid " + charset.name()
                             + "; send binary data with Content-Type application/octet-stream, or as base64");
         }
-    }
-
-    /** Returns true if the body starts like a JSON object or array. The rest is not checked. */
-    boolean beginsAsJson(byte[] body) {
-        int mark = bomIndex(body);
-        int from = mark < 0 ? 0 : BYTE_ORDER_MARKS[mark].length;
-        String begin = new String(
-                        body, from, Math.min(body.length - from, 4096), mark < 0 ? charset() : BOM_CHARSETS[mark])
-                .strip();
-        return begin.startsWith("{") || begin.startsWith("[");
     }
 
     private static int bomIndex(byte[] body) {

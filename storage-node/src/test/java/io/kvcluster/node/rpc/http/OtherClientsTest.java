@@ -103,7 +103,9 @@ class OtherClientsTest {
     @ValueSource(strings = {"100-continue", "100-Continue"})
     void expectContinueGetsAnInterimResponse(String expected) throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
-            http.send("PUT /kv/k HTTP/1.1\r\nContent-Length: 5\r\nExpect: " + expected, new byte[0]);
+            http.send(
+                    "PUT /kv/k HTTP/1.1\r\nContent-Type: text/plain\r\nContent-Length: 5\r\nExpect: " + expected,
+                    new byte[0]);
             assertThat(http.response(true).status()).isEqualTo(100);
             http.sendBytes("value".getBytes(UTF_8));
             assertThat(http.response().status()).isEqualTo(200);
@@ -114,10 +116,10 @@ class OtherClientsTest {
     // --- body interpretation
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "text/plain", "Text/Plain; Charset=UTF-8", "text/csv", "image/png", "application/xml"})
+    @ValueSource(strings = {"text/plain", "Text/Plain; Charset=UTF-8", "text/csv", "image/png", "application/xml"})
     void textAndFilesAreStoredAsTheyAre(String type) throws Exception {
-        String header = type.isEmpty() ? "X-None: 1" : "Content-Type: " + type;
-        for (String value : List.of("value1", "a=b&c", "\u00e9\n", " 5 ")) {
+        String header = "Content-Type: " + type;
+        for (String value : List.of("value1", "a=b&c", "\u00e9\n", " 5 ", "{\"a\":1}", "{\"value\":\"42\"}")) {
             putWithLength(header, value.getBytes(UTF_8));
             assertThat(stored()).isEqualTo(value);
         }
@@ -127,17 +129,14 @@ class OtherClientsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "text/plain", "application/json", "application/x-www-form-urlencoded", "text/xml"})
-    void theJsonObjectIsReadWhateverItsType(String type) throws Exception {
+    @ValueSource(strings = {"", "application/json", "application/x-www-form-urlencoded"})
+    void jsonFormsAndUntypedBodiesMustBeTheJsonObject(String type) throws Exception {
         String header = type.isEmpty() ? "X-None: 1" : "Content-Type: " + type;
         putWithLength(header, "{\"value\":\"aGk=\",\"encoding\":\"base64\"}".getBytes(UTF_8));
+        RawHttp.Response raw = RawHttp.request(
+                node.http.port(), "PUT /kv/k HTTP/1.1\r\nContent-Length: 3\r\n" + header, "raw".getBytes(UTF_8));
+        assertThat(raw.status()).isEqualTo(400);
         assertThat(stored()).isEqualTo("hi");
-    }
-
-    @Test
-    void anotherJsonDocumentIsStoredWhenItIsDeclaredAsText() throws Exception {
-        putWithLength("Content-Type: text/plain", "{\"a\":1}".getBytes(UTF_8));
-        assertThat(stored()).isEqualTo("{\"a\":1}");
     }
 
     @Test
@@ -170,14 +169,18 @@ class OtherClientsTest {
 
     @Test
     void aKeyMayLookLikeAUrl() throws Exception {
-        RawHttp.request(node.http.port(), "PUT /kv/http://x/y HTTP/1.1\r\nContent-Length: 1", new byte[] {'v'});
+        RawHttp.request(
+                node.http.port(),
+                "PUT /kv/http://x/y HTTP/1.1\r\nContent-Type: text/plain\r\nContent-Length: 1",
+                new byte[] {'v'});
         assertThat(node.store.values).containsKey(Key.of("http://x/y"));
     }
 
     @Test
     void httpOneZeroIsServedWithoutHostAndTheConnectionEnds() throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
-            http.sendBytes("PUT /kv/k HTTP/1.0\r\nContent-Length: 5\r\n\r\nvalue".getBytes(UTF_8));
+            http.sendBytes(
+                    "PUT /kv/k HTTP/1.0\r\nContent-Type: text/plain\r\nContent-Length: 5\r\n\r\nvalue".getBytes(UTF_8));
             RawHttp.Response answer = http.response();
             assertThat(answer.status()).as(answer.text()).isEqualTo(200);
             assertThat(http.isClosed()).isTrue();
@@ -213,7 +216,7 @@ class OtherClientsTest {
         StringBuilder requests = new StringBuilder();
         for (int i = 1_000; i < 2_000; i++) {
             // Every tenth write is chunked, and so runs on a virtual thread instead of the event loop.
-            requests.append("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\n")
+            requests.append("PUT /kv/k HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\n")
                     .append(
                             i % 10 == 0
                                     ? "Transfer-Encoding: chunked\r\n\r\n4\r\n" + i + "\r\n0\r\n\r\n"
@@ -232,7 +235,7 @@ class OtherClientsTest {
     @Test
     void aSmallBodyMayFollowItsHeadersLater() throws Exception {
         try (RawHttp http = new RawHttp(node.http.port())) {
-            http.send("PUT /kv/k HTTP/1.1\r\nContent-Length: 5", "va".getBytes(UTF_8));
+            http.send("PUT /kv/k HTTP/1.1\r\nContent-Type: text/plain\r\nContent-Length: 5", "va".getBytes(UTF_8));
             await().until(() -> node.http.inFlightRequests() == 1);
             http.sendBytes("lue".getBytes(UTF_8));
             assertThat(http.response().status()).isEqualTo(200);
