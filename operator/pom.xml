@@ -16,6 +16,7 @@
     <dependency><groupId>io.kvcluster</groupId><artifactId>crds</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
     <dependency>

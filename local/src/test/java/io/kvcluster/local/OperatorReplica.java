@@ -49,6 +49,7 @@ final class OperatorReplica implements AutoCloseable {
                         "KV_OPERATOR_NAMESPACE", "default",
                         "KV_OPERATOR_POD", name,
                         "KV_NODE_IMAGE", "node:1",
+                        "KV_CONSOLE_LOGIN", "false",
                         "KV_HTTP_ADDRESS", "127.0.0.1",
                         "KV_HTTP_PORT", String.valueOf(port)));
         process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();

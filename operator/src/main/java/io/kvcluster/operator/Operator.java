@@ -11,6 +11,7 @@ import io.kvcluster.operator.cluster.ClusterReconciler;
 import io.kvcluster.operator.cluster.OperatorMetrics;
 import io.kvcluster.operator.console.ClusterViews;
 import io.kvcluster.operator.console.Console;
+import io.kvcluster.operator.console.ConsoleLogin;
 import io.kvcluster.operator.console.OperatorRole;
 import io.kvcluster.operator.definition.CrdInstaller;
 import io.kvcluster.operator.definition.InstalledCrd;
@@ -20,12 +21,14 @@ import io.kvcluster.operator.observation.ApiServerLookup;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.resources.PodSettings;
 import io.kvcluster.operator.security.SecurityController;
+import io.kvcluster.operator.security.ServiceAccountKeys;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -116,8 +119,7 @@ public final class Operator implements AutoCloseable {
         Console console;
         try {
             console = Console.start(
-                    new Console.Access(
-                            config.httpAddress(), config.httpPort(), config.console(), config.consoleAnywhere()),
+                    consoleAccess(config, client, clock),
                     new Console.Probes(() -> !started.getAsBoolean() || informers.areRunning(), started),
                     new ClusterViews(
                             lastPasses,
@@ -146,6 +148,20 @@ public final class Operator implements AutoCloseable {
             operator.close();
             throw e;
         }
+    }
+
+    private static Console.Access consoleAccess(OperatorConfig config, KubernetesClient client, InstantSource clock) {
+        String namespace = config.operatorNamespace().isEmpty()
+                ? Objects.requireNonNullElse(client.getNamespace(), "default")
+                : config.operatorNamespace();
+        return new Console.Access(
+                config.httpAddress(),
+                config.httpPort(),
+                config.console(),
+                config.consoleAnywhere(),
+                config.consoleServiceAccount()
+                        .map(name -> new ConsoleLogin(namespace, name, new ServiceAccountKeys(client, clock)::current)),
+                config.allowedHosts());
     }
 
     /** Returns the shared lease if this operator uses a separate lease and watches specific namespaces. */

@@ -2,6 +2,7 @@ package io.kvcluster.operator;
 
 import io.kvcluster.crd.ImagePullPolicy;
 import io.kvcluster.operator.security.SecurityDefaults;
+import io.kvcluster.security.AllowedHosts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,8 @@ import java.util.stream.Stream;
  * @param httpPort port of the console; 0 picks a free port
  * @param console whether to serve cluster data over HTTP; health and metrics are always served
  * @param consoleAnywhere whether to serve cluster data on all interfaces instead of loopback only
+ * @param consoleServiceAccount the ServiceAccount whose tokens open the console; empty for no login
+ * @param allowedHosts the Host headers that a request without a token may have
  * @param operatorNamespace namespace of the operator pod; empty outside Kubernetes
  * @param privilegedPods whether spec.podTemplate may request privileged settings
  * @param nodeImagePullPolicy pull policy for clusters that set neither image nor policy
@@ -35,6 +38,8 @@ public record OperatorConfig(
         int httpPort,
         boolean console,
         boolean consoleAnywhere,
+        Optional<String> consoleServiceAccount,
+        AllowedHosts allowedHosts,
         String operatorNamespace,
         boolean privilegedPods,
         ImagePullPolicy nodeImagePullPolicy,
@@ -62,15 +67,22 @@ public record OperatorConfig(
         namespaces.forEach(namespace -> require(
                 LABEL.matcher(namespace).matches(),
                 "KV_WATCH_NAMESPACES contains " + namespace + " but a namespace must be a DNS label"));
+        require(
+                consoleServiceAccount.filter(String::isBlank).isEmpty(),
+                "KV_CONSOLE_SERVICE_ACCOUNT is empty but must name a ServiceAccount");
         require(!nodeImage.isBlank(), "KV_NODE_IMAGE is empty but must name the image of storage pods");
         require(httpPort >= 0 && httpPort <= 65535, "KV_HTTP_PORT is " + httpPort + " but must be from 0 to 65535");
     }
 
     /**
      * Returns settings for an embedded operator: all namespaces, no leader election, and the console on a free loopback
-     * port.
+     * port, without a login.
      */
     public static OperatorConfig inProcess(String nodeImage) {
+        return inProcess(nodeImage, AllowedHosts.DEFAULT);
+    }
+
+    public static OperatorConfig inProcess(String nodeImage, AllowedHosts allowedHosts) {
         return new OperatorConfig(
                 Set.of(),
                 nodeImage,
@@ -80,6 +92,8 @@ public record OperatorConfig(
                 0,
                 true,
                 true,
+                Optional.empty(),
+                allowedHosts,
                 "",
                 true,
                 ImagePullPolicy.IF_NOT_PRESENT,
@@ -91,6 +105,7 @@ public record OperatorConfig(
      * (comma-separated; empty for all), KV_NODE_IMAGE, KV_NODE_IMAGE_PULL_POLICY (IfNotPresent),
      * KV_NODE_IMAGE_PULL_SECRETS (comma-separated), KV_LEADER_ELECTION (true), KV_LEASE_NAME, KV_OPERATOR_NAMESPACE,
      * KV_OPERATOR_POD, KV_HTTP_ADDRESS, KV_HTTP_PORT (8080), KV_CONSOLE (true), KV_CONSOLE_ANYWHERE (true),
+     * KV_CONSOLE_LOGIN (true), KV_CONSOLE_SERVICE_ACCOUNT (kvcluster-console), KV_ALLOWED_HOSTS (comma-separated),
      * KV_PRIVILEGED_PODS (true), KV_DEFAULT_PEER_TLS (Auto),
      * KV_DEFAULT_CLIENT_AUTH (Required), KV_CA_ROTATION_CLIENT_WAIT (10m).
      *
@@ -121,6 +136,10 @@ public record OperatorConfig(
                 port(environment.getOrDefault("KV_HTTP_PORT", "8080")),
                 flag(environment, "KV_CONSOLE"),
                 flag(environment, "KV_CONSOLE_ANYWHERE"),
+                flag(environment, "KV_CONSOLE_LOGIN")
+                        ? Optional.of(environment.getOrDefault("KV_CONSOLE_SERVICE_ACCOUNT", "kvcluster-console"))
+                        : Optional.empty(),
+                AllowedHosts.parse(environment.getOrDefault(AllowedHosts.VARIABLE, "")),
                 environment.getOrDefault("KV_OPERATOR_NAMESPACE", ""),
                 flag(environment, "KV_PRIVILEGED_PODS"),
                 pullPolicy(environment.getOrDefault("KV_NODE_IMAGE_PULL_POLICY", "IfNotPresent")),

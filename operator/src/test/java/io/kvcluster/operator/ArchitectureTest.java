@@ -72,7 +72,7 @@ class ArchitectureTest {
                 .whereLayer("link")
                 .mayOnlyBeAccessedByLayers("cluster", "moves")
                 .whereLayer("security")
-                .mayOnlyBeAccessedByLayers("cluster", "status", "root")
+                .mayOnlyBeAccessedByLayers("cluster", "console", "status", "root")
                 .whereLayer("volumes")
                 .mayOnlyBeAccessedByLayers("cluster", "moves", "status")
                 .whereLayer("definition")

@@ -7,6 +7,7 @@ import io.kvcluster.crd.ImagePullPolicy;
 import io.kvcluster.crd.Security;
 import io.kvcluster.operator.OperatorConfig.Lease;
 import io.kvcluster.operator.security.SecurityDefaults;
+import io.kvcluster.security.AllowedHosts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ class OperatorConfigTest {
                         8080,
                         true,
                         true,
+                        Optional.of("kvcluster-console"),
+                        AllowedHosts.DEFAULT,
                         "",
                         true,
                         ImagePullPolicy.IF_NOT_PRESENT,
@@ -46,6 +49,8 @@ class OperatorConfigTest {
                         Map.entry("KV_HTTP_ADDRESS", "127.0.0.1"),
                         Map.entry("KV_HTTP_PORT", "0"),
                         Map.entry("KV_CONSOLE", "false"),
+                        Map.entry("KV_CONSOLE_LOGIN", "false"),
+                        Map.entry("KV_ALLOWED_HOSTS", "kv.example"),
                         Map.entry("KV_DEFAULT_PEER_TLS", "Disabled"),
                         Map.entry("KV_DEFAULT_CLIENT_AUTH", "Permissive"),
                         Map.entry("KV_CA_ROTATION_CLIENT_WAIT", "30s"),
@@ -62,6 +67,8 @@ class OperatorConfigTest {
                         0,
                         false,
                         false,
+                        Optional.empty(),
+                        new AllowedHosts(Set.of("kv.example")),
                         "system",
                         false,
                         ImagePullPolicy.NEVER,
@@ -78,6 +85,7 @@ class OperatorConfigTest {
         "KV_DEFAULT_PEER_TLS,Strict,KV_DEFAULT_PEER_TLS is Strict but must be Disabled",
         "KV_DEFAULT_CLIENT_AUTH,required,KV_DEFAULT_CLIENT_AUTH is required but must be Disabled",
         "KV_CA_ROTATION_CLIENT_WAIT,10,KV_CA_ROTATION_CLIENT_WAIT is 10 but must be a positive duration",
+        "KV_CONSOLE_SERVICE_ACCOUNT,' ',KV_CONSOLE_SERVICE_ACCOUNT is empty but must name a ServiceAccount",
         "KV_CONSOLE,on,KV_CONSOLE is on but must be true or false",
         "KV_NODE_IMAGE_PULL_POLICY,never,KV_NODE_IMAGE_PULL_POLICY is never but must be Always",
         "KV_WATCH_NAMESPACES,A_b,KV_WATCH_NAMESPACES contains A_b but a namespace must be a DNS label",

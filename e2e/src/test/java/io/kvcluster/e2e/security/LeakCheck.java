@@ -9,6 +9,8 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.authentication.TokenRequest;
+import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
 import io.fabric8.kubernetes.client.LocalPortForward;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -79,24 +81,47 @@ public final class LeakCheck implements AutoCloseable {
 
     private void collectOperator() {
         addOutput("operator log", inProcessLog.drain());
-        target.operatorConsole().ifPresent(console -> collectConsole(console.getHost(), console.getPort()));
+        target.operatorConsole().ifPresent(console -> collectConsole(console.getHost(), console.getPort(), Map.of()));
         for (Pod operator : target.operatorPods()) {
             PodResource pod = pod(operator.getMetadata().getName());
             addOutput("operator log", pod.getLog());
             try (LocalPortForward forward = pod.portForward(CONSOLE_PORT, InetAddress.getLoopbackAddress(), 0)) {
-                collectConsole(InetAddress.getLoopbackAddress().getHostAddress(), forward.getLocalPort());
+                collectConsole(
+                        InetAddress.getLoopbackAddress().getHostAddress(),
+                        forward.getLocalPort(),
+                        consoleLogin(operator));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
     }
 
-    private void collectConsole(String host, int port) {
+    /** Returns the header with a token for the console; none for an earlier release. */
+    private Map<String, String> consoleLogin(Pod operator) {
+        TokenRequest request = new TokenRequestBuilder()
+                .withNewSpec()
+                .withAudiences("kvcluster.io/console")
+                .endSpec()
+                .build();
+        return operator.getSpec().getContainers().getFirst().getEnv().stream()
+                .filter(variable -> variable.getName().equals("KV_CONSOLE_SERVICE_ACCOUNT"))
+                .findFirst()
+                .map(account -> target.client()
+                        .serviceAccounts()
+                        .inNamespace(target.namespace())
+                        .withName(account.getValue())
+                        .tokenRequest(request))
+                .map(issued ->
+                        Map.of("Authorization", "Bearer " + issued.getStatus().getToken()))
+                .orElse(Map.of());
+    }
+
+    private void collectConsole(String host, int port, Map<String, String> login) {
         NodeClient console = new NodeClient("operator", new PodAddress(host, port, 0));
         addOutput("operator metrics", console.getPath("/metrics").text());
         String path = "/clusters/" + target.namespace() + "/" + cluster.name();
         for (String page : List.of("/clusters", path, path + "/nodes", path + "/ring")) {
-            addOutput("console", console.getPath(page).text());
+            addOutput("console", console.getPath(page, login).text());
         }
     }
 

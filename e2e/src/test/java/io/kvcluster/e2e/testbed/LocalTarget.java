@@ -109,6 +109,8 @@ final class LocalTarget implements Target {
                 local.httpPort(),
                 local.console(),
                 local.consoleAnywhere(),
+                local.consoleServiceAccount(),
+                local.allowedHosts(),
                 local.operatorNamespace(),
                 local.privilegedPods(),
                 local.nodeImagePullPolicy(),

@@ -58,6 +58,8 @@ final class OperatorProgram implements AutoCloseable {
                         "Disabled",
                         "KV_CA_ROTATION_CLIENT_WAIT",
                         Target.CA_ROTATION_CLIENT_WAIT.toSeconds() + "s",
+                        "KV_CONSOLE_LOGIN",
+                        "false",
                         "KV_HTTP_ADDRESS",
                         "127.0.0.1",
                         "KV_HTTP_PORT",

@@ -181,6 +181,8 @@ final class TracingAgentE2E {
                                 api.kubeconfig().toString(),
                                 "KV_LEADER_ELECTION",
                                 "false",
+                                "KV_CONSOLE_LOGIN",
+                                "false",
                                 "KV_HTTP_ADDRESS",
                                 "127.0.0.1",
                                 "KV_HTTP_PORT",

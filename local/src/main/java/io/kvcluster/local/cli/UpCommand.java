@@ -15,6 +15,7 @@ import io.kvcluster.local.StorageNodes;
 import io.kvcluster.local.kubelet.ImageCommand;
 import io.kvcluster.operator.Operator;
 import io.kvcluster.operator.OperatorConfig;
+import io.kvcluster.security.AllowedHosts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -198,9 +199,17 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private AutoCloseable startOperator(io.fabric8.kubernetes.client.KubernetesClient client) {
-        Operator operator = Operator.start(OperatorConfig.inProcess(StorageNodes.IMAGE), client);
+        Operator operator = Operator.start(OperatorConfig.inProcess(StorageNodes.IMAGE, allowedHosts()), client);
         operatorPort = operator.httpPort();
         return operator;
+    }
+
+    private static AllowedHosts allowedHosts() {
+        try {
+            return AllowedHosts.parse(System.getenv().getOrDefault(AllowedHosts.VARIABLE, ""));
+        } catch (IllegalArgumentException e) {
+            throw new LocalException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static List<ObjectNode> kvClusters(LocalCluster cluster) {

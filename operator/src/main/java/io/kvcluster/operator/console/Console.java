@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.kvcluster.operator.console.Problem.Reason;
 import io.kvcluster.operator.console.Routes.Route;
 import io.kvcluster.operator.resources.Ports;
+import io.kvcluster.security.AllowedHosts;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -31,6 +33,9 @@ public final class Console implements AutoCloseable {
 
     private static final int BACKLOG = 50;
 
+    /** These contain no cluster data. The page must load without a token, because its script sends the token. */
+    private static final Set<String> STATIC_PATHS = Set.of("/", "/console", "/openapi");
+
     private final HttpServer server;
     private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore permits = new Semaphore(MAX_REQUESTS);
@@ -39,14 +44,21 @@ public final class Console implements AutoCloseable {
     private final TrafficMonitor traffic;
 
     /**
-     * Bind address and access rules. Health and metrics are always open.
+     * Bind address and access rules. Health and metrics need no token.
      *
      * @param port 0 picks a free port
      * @param showsClusters false to serve only health and metrics
-     * @param allowsRemoteClients false to serve cluster data only on loopback, which kubectl port-forward uses and Kubernetes
-     *     RBAC therefore controls
+     * @param allowsRemoteClients false to serve cluster data only on loopback, which kubectl port-forward uses
+     * @param login empty to serve cluster data without a token
+     * @param hosts the Host headers that a request without a token may have
      */
-    public record Access(String address, int port, boolean showsClusters, boolean allowsRemoteClients) {}
+    public record Access(
+            String address,
+            int port,
+            boolean showsClusters,
+            boolean allowsRemoteClients,
+            Optional<ConsoleLogin> login,
+            AllowedHosts hosts) {}
 
     /**
      * The checks behind the kubelet's probes.
@@ -119,14 +131,17 @@ public final class Console implements AutoCloseable {
         }
     }
 
-    /** Applies access rules and the concurrency limit. Probes and metric scrapes bypass both. */
+    /** Applies access rules and the concurrency limit. Probes and metric scrapes with an allowed Host bypass both. */
     private ConsoleResponse admit(HttpExchange exchange) {
         String path = exchange.getRequestURI().getPath();
-        if (path.startsWith("/health/") || path.equals("/metrics")) {
+        boolean monitoring = path.startsWith("/health/") || path.equals("/metrics");
+        Optional<Problem> foreignHost = checkHost(exchange);
+        if (monitoring && foreignHost.isEmpty()) {
             return dispatch(exchange, path);
         }
-        Optional<Problem> refused =
-                checkAccess(access, exchange.getLocalAddress().getAddress(), exchange.getRequestHeaders());
+        Optional<Problem> refused = monitoring
+                ? Optional.empty()
+                : checkAccess(access, exchange.getLocalAddress().getAddress(), exchange.getRequestHeaders());
         if (refused.isPresent()) {
             return refused.get().toResponse();
         }
@@ -135,10 +150,34 @@ public final class Console implements AutoCloseable {
                     .toResponse();
         }
         try {
-            return dispatch(exchange, path);
+            return checkLogin(exchange, path, foreignHost)
+                    .map(Problem::toResponse)
+                    .orElseGet(() -> dispatch(exchange, path));
         } finally {
             permits.release();
         }
+    }
+
+    private Optional<Problem> checkHost(HttpExchange exchange) {
+        Headers headers = exchange.getRequestHeaders();
+        boolean local = AllowedHosts.isLocal(
+                exchange.getRemoteAddress().getAddress(),
+                exchange.getLocalAddress().getAddress());
+        return access.hosts()
+                .refusal(local, name -> Optional.ofNullable(headers.getFirst(name)))
+                .map(refusal -> Problem.foreignHost(String.valueOf(headers.getFirst("Host")), refusal));
+    }
+
+    /** A request with a valid token may have any Host. */
+    private Optional<Problem> checkLogin(HttpExchange exchange, String path, Optional<Problem> foreignHost) {
+        boolean clusterData = access.showsClusters() && !STATIC_PATHS.contains(path);
+        if (access.login().isEmpty() || (!clusterData && foreignHost.isEmpty())) {
+            return foreignHost;
+        }
+        return access.login()
+                .get()
+                .check(exchange.getRequestHeaders().getFirst("Authorization"))
+                .map(foreignHost::orElse);
     }
 
     /** Returns an error if the request arrived on a disallowed interface or is cross-origin. */

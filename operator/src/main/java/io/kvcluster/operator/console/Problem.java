@@ -20,6 +20,7 @@ record Problem(Reason reason, String detail, Map<String, Object> extensions) {
         INVALID_PARAMETER(400),
         NOT_POSSIBLE(400),
         CLUSTER_NOT_NAMED(400),
+        UNAUTHENTICATED(401),
         FORBIDDEN(403),
         CLUSTER_NOT_FOUND(404),
         UNKNOWN_PATH(404),
@@ -54,6 +55,13 @@ record Problem(Reason reason, String detail, Map<String, Object> extensions) {
         return new Problem(reason, field + " '" + shortened(value) + "' is invalid: it must be " + rule, more);
     }
 
+    static Problem foreignHost(String host, String refusal) {
+        return new Problem(
+                Reason.FORBIDDEN,
+                "Host '" + shortened(host) + "' " + refusal,
+                Map.of("field", "Host", "value", shortened(host)));
+    }
+
     ProblemException toException() {
         return new ProblemException(this);
     }
@@ -72,6 +80,9 @@ record Problem(Reason reason, String detail, Map<String, Object> extensions) {
         json.put("retryable", retryable);
         ConsoleResponse response =
                 new ConsoleResponse(reason.code(), "application/problem+json", Json.bytes(json), Map.of());
+        if (reason == Reason.UNAUTHENTICATED) {
+            return response.with("WWW-Authenticate", "Bearer realm=\"kvcluster\"");
+        }
         return retryable ? response.with("Retry-After", "1") : response;
     }
 

@@ -4,6 +4,7 @@ const POLL_INTERVAL_MS = 1000;
 const REQUEST_TIMEOUT_MS = 4000;
 const MOVES_LISTED = 8;
 
+let token = takeToken(); // null without a login
 let chosen = clusterFromUrl(); // namespace/name
 let ring = null; // ring of the selected cluster: {key, epoch, table}
 let drawn = ''; // state of the last ring drawing, to skip unchanged redraws
@@ -11,6 +12,18 @@ let traffic = null; // the last response about the traffic: {key, body}
 let clockOffset = 0; // the operator's clock minus the browser's, which would distort every age
 let found = null; // {partition} of the key that was looked up
 let lastGood = null; // time of the last successful poll
+
+/** Moves the token of a login URL out of the address bar. Browsers send no fragment, so no access log has it. */
+function takeToken() {
+  const [cluster, given] = location.hash.split('&token=');
+  if (given) history.replaceState(null, '', cluster);
+  try {
+    if (given) sessionStorage.setItem('token', given);
+    return sessionStorage.getItem('token');
+  } catch (e) {
+    return given || null; // the browser blocks storage
+  }
+}
 
 /** Returns the cluster selected in the URL fragment. */
 function clusterFromUrl() {
@@ -26,7 +39,8 @@ function clusterFromUrl() {
 async function getJson(path) {
   let answer;
   try {
-    answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    const headers = token ? { Authorization: 'Bearer ' + token } : {};
+    answer = await fetch(path, { headers, cache: 'no-store', signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
   } catch (e) {
     throw { away: true, detail: 'no response' };
   }
@@ -100,8 +114,14 @@ function showError(problem) {
     $('main').hidden = true;
     setStatus('old', 'standby');
     notice('This operator replica is a standby. ' + (problem.leader
-      ? 'Pod ' + problem.leader + ' is the leader: kubectl port-forward pod/' + problem.leader + ' 8080'
+      ? 'Pod ' + problem.leader + ' is the leader. To reach it, run kubectl kv console.'
       : 'No leader is known yet.'), true);
+    return;
+  }
+  if (problem.reason === 'UNAUTHENTICATED') {
+    $('main').hidden = true;
+    setStatus('away', 'not logged in');
+    notice('Login failed: ' + problem.detail + '.', false);
     return;
   }
   if (problem.reason === 'CLUSTER_NOT_FOUND') {
@@ -331,6 +351,7 @@ $('clusters').addEventListener('change', event => {
 });
 
 addEventListener('hashchange', () => {
+  token = takeToken() || token;
   chosen = clusterFromUrl();
   $('clusters').value = chosen;
   found = null;

@@ -3,9 +3,11 @@ package io.kvcluster.operator.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
+import io.kvcluster.security.AllowedHosts;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,8 +15,10 @@ import org.junit.jupiter.api.Test;
  * arrive on the pod IP.
  */
 class ConsoleAccessTest {
-    private static final Console.Access CLOSED = new Console.Access("0.0.0.0", 8080, true, false);
-    private static final Console.Access OPEN = new Console.Access("0.0.0.0", 8080, true, true);
+    private static final Console.Access CLOSED =
+            new Console.Access("0.0.0.0", 8080, true, false, Optional.empty(), AllowedHosts.DEFAULT);
+    private static final Console.Access OPEN =
+            new Console.Access("0.0.0.0", 8080, true, true, Optional.empty(), AllowedHosts.DEFAULT);
 
     private static Map<String, Object> rejection(Console.Access access, String address, String... headers)
             throws Exception {

@@ -375,11 +375,27 @@ class ConsoleCheck {
         assertThat(browser.text("#notice")).contains("may be out of date: a watch on the API server is broken");
         console.role = new OperatorRole.Standby(Optional.of("kv-operator-7"));
         soon().until(() -> browser.text("#lifeText").equals("standby"));
-        assertThat(browser.text("#notice")).contains("kubectl port-forward pod/kv-operator-7 8080");
+        assertThat(browser.text("#notice")).contains("kv-operator-7", "kubectl kv console");
         assertThat(browser.evaluate("document.getElementById('main').hidden").asBoolean())
                 .isTrue();
         console.role = new OperatorRole.Leading(true);
         soon().until(() -> browser.text("#lifeText").startsWith("live"));
+    }
+
+    @Test
+    void aLoginUrlLogsInUntilTheTabIsClosed() throws Exception {
+        console.close();
+        console = new ConsoleFixture(ZONES, ConsoleLoginTest.LOGIN).publishObservation();
+        browser.open(console.uri("/"));
+        soon().until(() -> browser.text("#notice").contains("kubectl kv console"));
+
+        browser.open(console.uri("/console#ns%2Fdemo&token=" + ConsoleLoginTest.validToken()));
+        soon().until(() -> browser.text("#lifeText").startsWith("live"));
+        assertThat(browser.evaluate("location.hash").asText()).isEqualTo("#ns%2Fdemo");
+
+        browser.open(console.uri("/openapi"));
+        soon().until(() -> browser.count("#lifeText") == 0);
+        visit();
     }
 
     @Test

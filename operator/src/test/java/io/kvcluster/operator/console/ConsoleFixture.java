@@ -18,9 +18,12 @@ import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.status.Statuses;
 import io.kvcluster.proto.backup.ArchiveStatus;
+import io.kvcluster.security.AllowedHosts;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -65,13 +68,21 @@ final class ConsoleFixture implements AutoCloseable {
     }
 
     ConsoleFixture(FakeKubernetes world, boolean showsClusters, int port) {
+        this(world, showsClusters, port, Optional.empty());
+    }
+
+    ConsoleFixture(String spec, ConsoleLogin login) {
+        this(FakeKubernetes.settled(spec), true, 0, Optional.of(login));
+    }
+
+    private ConsoleFixture(FakeKubernetes world, boolean showsClusters, int port, Optional<ConsoleLogin> login) {
         this.world = world;
         ClusterViews views = new ClusterViews(
                 reconciliations, key -> world.nodes().states(key), _ -> backups, () -> role, () -> now);
         traffic = views.trafficMonitor(this::readMetrics);
         try {
             console = Console.start(
-                    new Console.Access("127.0.0.1", port, showsClusters, false),
+                    new Console.Access("127.0.0.1", port, showsClusters, false, login, AllowedHosts.DEFAULT),
                     new Console.Probes(() -> live, () -> ready),
                     views,
                     traffic,
@@ -86,6 +97,19 @@ final class ConsoleFixture implements AutoCloseable {
         FakeMetrics node = metricsByAddress.computeIfAbsent(address, _ -> new FakeMetrics(1));
         return CompletableFuture.completedFuture(
                 node.responds ? Optional.of(NodeReading.parse(node.page())) : Optional.empty());
+    }
+
+    /** Sends the Host header of a page whose DNS name has been rebound to the console's address. */
+    HttpResponse<String> getAsReboundPage(String path, String authorization) {
+        ProxySelector rebound = ProxySelector.of(new InetSocketAddress("127.0.0.1", console.port()));
+        try (HttpClient page = HttpClient.newBuilder().proxy(rebound).build()) {
+            return page.sendAsync(
+                            HttpRequest.newBuilder(URI.create("http://rebound.test:8080" + path))
+                                    .header("Authorization", authorization)
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString())
+                    .join();
+        }
     }
 
     FakeMetrics metrics(String pod) {

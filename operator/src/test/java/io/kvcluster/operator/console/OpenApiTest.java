@@ -94,6 +94,10 @@ class OpenApiTest {
         paths().forEach(path -> assertDocumented(path, requestPath(path)));
         restartWithoutRing();
         paths().forEach(path -> assertDocumented(path, requestPath(path)));
+        paths().forEach(path -> assertDocumented(path, console.getAsReboundPage(requestPath(path), "none")));
+        console.close();
+        console = new ConsoleFixture("{replicas: 4}", ConsoleLoginTest.LOGIN);
+        paths().forEach(path -> assertDocumented(path, requestPath(path)));
         assertThat(uncoveredResponses()).isEmpty();
     }
 
