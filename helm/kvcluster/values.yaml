@@ -110,11 +110,11 @@ extraEnv: []
 
 console:
   # -- Serve the web console at `/console`, and the `/nodes`, `/mapping` and `/ring` endpoints, on port 8080 of the
-  # operator. They show the names, addresses and zones of pods in all watched namespaces, but no values. Health checks
-  # and metrics are always served.
+  # operator. They show the names, addresses and zones of pods in all watched namespaces, but no values. They need a
+  # token, which `kubectl kv console` supplies. Health checks and metrics are always served, without a token.
   enabled: true
-  # -- Serve the console to any client that can reach port 8080, instead of only through `kubectl port-forward`. Unset
-  # means false for a new release; an upgrade keeps the previous setting.
+  # -- Serve the console on the pod's address too, instead of only through a port forward. It still needs a token.
+  # Unset means false for a new release; an upgrade keeps the previous setting.
   anywhere:
 
 networkPolicy:

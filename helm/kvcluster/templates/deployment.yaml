@@ -52,6 +52,8 @@ spec:
               value: {{ .Values.console.enabled | quote }}
             - name: KV_CONSOLE_ANYWHERE
               value: {{ include "kvcluster.consoleAnywhere" . | quote }}
+            - name: KV_CONSOLE_SERVICE_ACCOUNT # kubectl kv requests its tokens
+              value: {{ include "kvcluster.name" . }}-console
             - name: KV_PRIVILEGED_PODS
               value: {{ dig "privileged" false (.Values.podTemplates | default dict) | quote }}
             {{- $security := include "kvcluster.security" . | fromYaml }}
