@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +27,15 @@ import java.util.stream.Collectors;
 final class OperatorHttp {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final Address operator;
+    /** One token, or one for each address, separated by commas. Other users could read an option in the process list. */
+    private static final String TOKENS = "KV_OPERATOR_TOKEN";
 
-    private OperatorHttp(Address operator) {
+    private final Address operator;
+    private final String token;
+
+    private OperatorHttp(Address operator, String token) {
         this.operator = operator;
+        this.token = token;
     }
 
     /**
@@ -41,9 +47,10 @@ final class OperatorHttp {
     static JsonNode getFromAny(List<String> addresses, String path, Map<String, String> query)
             throws InterruptedException {
         Set<String> errors = new LinkedHashSet<>();
-        for (String address : addresses) {
+        List<String> tokens = tokens(addresses.size());
+        for (int i = 0; i < addresses.size(); i++) {
             try {
-                return new OperatorHttp(Address.parse(address, 8080)).get(path, query);
+                return new OperatorHttp(Address.parse(addresses.get(i), 8080), tokens.get(i)).get(path, query);
             } catch (CommandFailure e) {
                 if (e.exitCode() == ExitCode.USAGE) {
                     throw e;
@@ -54,14 +61,27 @@ final class OperatorHttp {
         throw new CommandFailure(ExitCode.FAILED, String.join("\nkv: ", errors));
     }
 
+    private static List<String> tokens(int addresses) {
+        String text = System.getenv().getOrDefault(TOKENS, "").strip();
+        List<String> tokens = List.of(text.split(",", -1));
+        if (!text.matches("[!-~]*") || (tokens.size() != 1 && tokens.size() != addresses)) {
+            throw new IllegalArgumentException(
+                    "$" + TOKENS + " must be one token, or one for each address of --operator, separated by commas");
+        }
+        return tokens.size() == 1 ? Collections.nCopies(addresses, text) : tokens;
+    }
+
     private JsonNode get(String path, Map<String, String> query) throws InterruptedException {
         String queryString = query.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + URLEncoder.encode(entry.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
         URI uri = URI.create("http://" + operator + path + (queryString.isEmpty() ? "" : "?" + queryString));
-        HttpRequest request = HttpRequest.newBuilder(uri).timeout(TIMEOUT).GET().build();
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(TIMEOUT);
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
         try (HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build()) {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
             JsonNode body = parsed(response);
             if (response.statusCode() == HttpURLConnection.HTTP_OK) {
                 return body;

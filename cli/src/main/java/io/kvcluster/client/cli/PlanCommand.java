@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Preview the partition moves that a change would cause.",
             "The command changes nothing. Without a proposed change, it shows the remaining moves of the current rebalance.",
-            "It queries the operator over HTTP, for example through kubectl port-forward deploy/RELEASE-operator 8080."
+            "It queries the operator over HTTP, with the token in $KV_OPERATOR_TOKEN. On Kubernetes, kubectl kv plan supplies the address and the token."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class PlanCommand implements Callable<Integer> {

@@ -7,6 +7,7 @@ import io.kvcluster.client.FakeAccess;
 import io.kvcluster.client.FakeCluster;
 import io.kvcluster.client.FakeNode;
 import io.kvcluster.security.Credentials;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,6 +65,7 @@ class KubectlPluginTest {
                     echo '{"metadata": {"name": "west", "uid": "u1"}, "status": {"link": {"id": "0a", "role": "Secondary"}}}' ;;
                 *" get kvclusters.kvcluster.io/secret "*) echo 'Error from server (Forbidden)' >&2; exit 1 ;;
                 *" get kvclusters.kvcluster.io/"*) ;;
+                *" create token "*) echo "token-of-${!#}" ;;
                 *" create "*) tee "%1$s/created" ;;
                 *" get kvclusters "*) echo shop ;;
                 *" get pods "*=nope,* | *" get pods "*=idle,* | *" get kvcluster nope "*) ;;
@@ -185,12 +187,40 @@ class KubectlPluginTest {
         assertThat(plan.text()).contains("0 of 64 partitions move").doesNotContain("standby");
     }
 
+    @Test
+    @Timeout(120)
+    void consolePrintsALoginUrlOfTheLeaderAndForwardsItsPort() throws Exception {
+        operator(503, "{\"detail\": \"this operator replica is a standby\"}");
+        assertThat(run("console").text()).contains("no operator pod serves team/shop", "is a standby");
+
+        operator(200, "{}");
+        int port = operators.getLast().getAddress().getPort();
+        Process console = plugin("console").start();
+        try (BufferedReader out = console.inputReader()) {
+            assertThat(out.readLine()).startsWith("Open this URL");
+            assertThat(out.readLine())
+                    .isEqualTo(
+                            "http://127.0.0.1:%1$d/console#team%%2Fshop&token=token-of-console-%1$d".formatted(port));
+            assertThat(directory.resolve("asked"))
+                    .content()
+                    .contains("create token --namespace system --audience kvcluster.io/console")
+                    .doesNotContain("token-of-");
+            assertThat(console.isAlive()).isTrue();
+        } finally {
+            console.destroy();
+        }
+        assertThat(console.waitFor()).isEqualTo(143);
+    }
+
     private void operator(int status, String body) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/clusters/team/shop/plan", exchange -> {
+        String authorization = "Bearer token-of-console-" + server.getAddress().getPort();
+        server.createContext("/clusters/team/shop", exchange -> {
             try (exchange) {
-                exchange.sendResponseHeaders(status, 0);
-                exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+                boolean valid =
+                        authorization.equals(exchange.getRequestHeaders().getFirst("Authorization"));
+                exchange.sendResponseHeaders(valid ? status : 401, 0);
+                exchange.getResponseBody().write((valid ? body : "{}").getBytes(StandardCharsets.UTF_8));
             }
         });
         server.start();
@@ -198,7 +228,8 @@ class KubectlPluginTest {
         Files.write(
                 directory.resolve("operators"),
                 operators.stream()
-                        .map(each -> "system operator-" + each.getAddress().getPort())
+                        .map(each -> "system operator-%1$d console-%1$d"
+                                .formatted(each.getAddress().getPort()))
                         .toList());
     }
 
@@ -241,16 +272,19 @@ class KubectlPluginTest {
     private record Run(int code, String text) {}
 
     private Run run(String... arguments) throws IOException, InterruptedException {
+        Path out = directory.resolve("out");
+        int code = plugin(arguments).redirectOutput(out.toFile()).start().waitFor();
+        return new Run(code, Files.readString(out));
+    }
+
+    private ProcessBuilder plugin(String... arguments) {
         List<String> command =
                 new ArrayList<>(List.of(directory.resolve("kubectl-kv").toString()));
         command.addAll(Arrays.asList(arguments));
-        Path out = directory.resolve("out");
-        ProcessBuilder plugin =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(out.toFile());
+        ProcessBuilder plugin = new ProcessBuilder(command).redirectErrorStream(true);
         plugin.environment().merge("PATH", directory.toString(), (path, mine) -> mine + ":" + path);
         plugin.environment().putAll(environment);
-        int code = plugin.start().waitFor();
-        return new Run(code, Files.readString(out));
+        return plugin;
     }
 
     private Path script(String name, String text) throws IOException {
