@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches the API server of local mode, which has no TLS and no authentication. */
+/** Reaches the API server of local mode, over plain HTTP with the token of its kubeconfig. */
 public final class LocalApi implements KubernetesApi {
     private static final String CONTEXT = "kvcluster-local";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -30,11 +30,13 @@ public final class LocalApi implements KubernetesApi {
             .connectTimeout(TIMEOUT)
             .build();
     private final String url;
+    private final String token;
     private final String namespace;
     private final Path stateDirectory;
 
-    private LocalApi(String url, String namespace, Path stateDirectory) {
+    private LocalApi(String url, String token, String namespace, Path stateDirectory) {
         this.url = url;
+        this.token = token;
         this.namespace = namespace;
         this.stateDirectory = stateDirectory;
     }
@@ -56,6 +58,7 @@ public final class LocalApi implements KubernetesApi {
         }
         return Optional.of(new LocalApi(
                 config.at("/clusters/0/cluster/server").asText(),
+                config.at("/users/0/user/token").asText(),
                 namespace != null
                         ? namespace
                         : config.at("/contexts/0/context/namespace").asText("default"),
@@ -100,6 +103,7 @@ public final class LocalApi implements KubernetesApi {
 
     private HttpRequest.Builder request(ObjectKind kind, String suffix) {
         return HttpRequest.newBuilder(URI.create(url + kind.path(namespace) + suffix))
+                .header("Authorization", "Bearer " + token)
                 .timeout(TIMEOUT);
     }
 
