@@ -11,6 +11,7 @@ import io.kvcluster.kubeapi.resource.Resources;
 import io.kvcluster.local.kubelet.Kubelet;
 import io.kvcluster.local.kubelet.KubeletConfig;
 import io.kvcluster.local.kubelet.RunningPod;
+import io.kvcluster.security.Token;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -40,6 +41,9 @@ public final class LocalCluster implements AutoCloseable {
     private final Deque<AutoCloseable> closeables = new ConcurrentLinkedDeque<>();
     private final Kubelet kubelet;
     private final ExposedService exposedService;
+
+    /** New for each run, because another user could listen on the API's port in between and receive the old one. */
+    private final Token apiToken = Token.generate();
 
     private int apiPort;
     private volatile @Nullable ControlPlane api;
@@ -98,7 +102,7 @@ public final class LocalCluster implements AutoCloseable {
         }
         ControlPlane started;
         try {
-            started = ControlPlane.start(config.stateDirectory(), apiPort, kubelet.podLogs(), clock);
+            started = ControlPlane.start(config.stateDirectory(), apiPort, apiToken, kubelet.podLogs(), clock);
         } catch (BindException e) {
             throw LocalException.cannotListen("the Kubernetes API", apiPort, "--api-port", e);
         }
@@ -106,7 +110,7 @@ public final class LocalCluster implements AutoCloseable {
         apiPort = started.server().port();
         Bootstrap.run(started.resources(), config.zones(), clock.instant());
         kubelet.connect(started.resources());
-        Kubeconfig.write(kubeconfig(), started.server().url());
+        Kubeconfig.write(kubeconfig(), started.server().url(), apiToken);
     }
 
     /** Stops the API server and its controllers. Pods keep running. */
@@ -146,6 +150,7 @@ public final class LocalCluster implements AutoCloseable {
                 .withHttpClientFactory(new JdkHttpClientFactory())
                 .withConfig(new ConfigBuilder()
                         .withMasterUrl(url())
+                        .withOauthToken(apiToken.reveal())
                         .withNamespace("default")
                         .withAutoConfigure(false)
                         .build())

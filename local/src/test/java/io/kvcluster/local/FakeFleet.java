@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvcluster.kubeapi.TestApi;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
 import io.kvcluster.kubeapi.error.ApiError;
+import io.kvcluster.kubeapi.http.ApiAccess;
 import io.kvcluster.kubeapi.http.ApiServer;
 import io.kvcluster.kubeapi.http.PodLogs;
 import io.kvcluster.kubeapi.http.RequestAuditor;
@@ -50,7 +51,7 @@ final class FakeFleet implements AutoCloseable {
         Clock clock = Clock.systemUTC();
         store = ObjectStore.open(folder.resolve("objects.journal"));
         resources = new Resources(store, clock, RandomGenerator.getDefault());
-        server = ApiServer.start(resources, PodLogs.NONE, clock, 0, this::count);
+        server = ApiServer.start(resources, PodLogs.NONE, clock, 0, ApiAccess.OPEN, this::count);
         Bootstrap.run(resources, List.of("zone-a"), clock.instant());
         controllers = Controllers.start(resources, folder.resolve("volumes"), clock);
         nodes = new FakeNodes(PODS * capacity);
@@ -63,7 +64,7 @@ final class FakeFleet implements AutoCloseable {
 
     /** Serves the same objects on another port, so that one client's requests can be audited separately. */
     ApiServer endpoint(int port, RequestAuditor audit) throws IOException {
-        return ApiServer.start(resources, PodLogs.NONE, Clock.systemUTC(), port, audit);
+        return ApiServer.start(resources, PodLogs.NONE, Clock.systemUTC(), port, ApiAccess.OPEN, audit);
     }
 
     KubernetesClient client() {

@@ -38,8 +38,7 @@ class LocalClusterTest {
             assertThat(tiny.getFromPod("t-1", "/env?FULL")).isEqualTo("t-1.t.svc");
             assertThat(tiny.getFromPod("t-1", "/env?DATA_DIR")).contains(folder.toString());
             assertThat(tiny.getFromPod("t-0", "/config")).isEqualTo("one");
-            assertThat(TinyCluster.get(tiny.cluster.url() + "/api/v1/namespaces/default/pods/t-0/log"))
-                    .isEqualTo("listening as t-0\n");
+            assertThat(log(tiny, "")).isEqualTo("listening as t-0\n");
 
             tiny.cluster
                     .resources()
@@ -100,8 +99,7 @@ class LocalClusterTest {
                             && !Json.text(tiny.pod("t-0"), "metadata", "uid").equals(uid));
 
             assertThat(tiny.getFromPod("t-0", "/starts")).isEqualTo("xx");
-            assertThat(TinyCluster.get(tiny.cluster.url() + "/api/v1/namespaces/default/pods/t-0/log?previous=true"))
-                    .endsWith("ended in an orderly way\n");
+            assertThat(log(tiny, "?previous=true")).endsWith("ended in an orderly way\n");
         }
     }
 
@@ -335,6 +333,12 @@ class LocalClusterTest {
 
             TinyCluster.await().until(() -> informer.getStore().getByKey("default/second") != null);
             assertThat(informer.getStore().getByKey("default/first").getData()).containsEntry("text", text);
+        }
+    }
+
+    private static String log(TinyCluster tiny, String query) {
+        try (KubernetesClient client = tiny.cluster.client()) {
+            return client.raw("/api/v1/namespaces/default/pods/t-0/log" + query);
         }
     }
 }

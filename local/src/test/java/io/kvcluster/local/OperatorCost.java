@@ -1,5 +1,6 @@
 package io.kvcluster.local;
 
+import io.kvcluster.security.Token;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -91,7 +92,7 @@ final class OperatorCost {
     /** Starts the operator with the flags that docker/operator-entrypoint.sh uses in a 384 MiB container. */
     private static Process start(FakeFleet fleet, Path folder, int port) throws IOException {
         Path kubeconfig = folder.resolve("kubeconfig");
-        Kubeconfig.write(kubeconfig, fleet.url());
+        Kubeconfig.write(kubeconfig, fleet.url(), Token.generate());
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx192m",

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.kvcluster.kubeapi.builtin.BuiltInKinds;
+import io.kvcluster.kubeapi.http.ApiAccess;
 import io.kvcluster.kubeapi.http.ApiServer;
 import io.kvcluster.kubeapi.http.PodLogs;
 import io.kvcluster.kubeapi.json.Json;
@@ -27,7 +28,7 @@ public record TestApi(ObjectStore store, Resources resources, ApiServer server) 
             Json.metadata(namespace).put("name", "default");
             resources.create(BuiltInKinds.NAMESPACE, "", namespace, WriteOptions.forManager("test"));
         }
-        ApiServer server = ApiServer.start(resources, PodLogs.NONE, Clock.systemUTC(), 0);
+        ApiServer server = ApiServer.start(resources, PodLogs.NONE, Clock.systemUTC(), 0, ApiAccess.OPEN);
         return new TestApi(store, resources, server);
     }
 

@@ -18,6 +18,7 @@ final class ApiReader implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String url;
+    private final String token;
 
     /** @throws LocalException if no cluster is running in the state directory */
     ApiReader(StateDirectory folder) throws IOException {
@@ -27,6 +28,7 @@ final class ApiReader implements AutoCloseable {
         }
         JsonNode config = Json.parseYaml(Files.readAllBytes(folder.kubeconfig()));
         this.url = Json.text(config.path("clusters").path(0), "cluster", "server");
+        this.token = Json.text(config.path("users").path(0), "user", "token");
     }
 
     JsonNode table(String path) throws IOException, InterruptedException {
@@ -40,6 +42,7 @@ final class ApiReader implements AutoCloseable {
         HttpResponse<InputStream> response = http.send(
                 HttpRequest.newBuilder(URI.create(url + path))
                         .header("Accept", accept)
+                        .header("Authorization", "Bearer " + token)
                         .build(),
                 HttpResponse.BodyHandlers.ofInputStream());
         if (response.statusCode() != 200) {

@@ -62,6 +62,10 @@ public final class ApiError extends RuntimeException {
                 named(subject, subject.resource()));
     }
 
+    public static ApiError unauthorized(String detail) {
+        return new ApiError(401, "Unauthorized", detail, Json.object());
+    }
+
     public static ApiError noSuchPath() {
         return new ApiError(404, "NotFound", "the server could not find the requested resource", Json.object());
     }

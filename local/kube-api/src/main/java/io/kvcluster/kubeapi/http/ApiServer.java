@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the Kubernetes API over plain HTTP on the loopback address, without authentication. Any local program can use
- * it. Requests with a foreign {@code Origin} or {@code Host} header are rejected to block access from web pages. Each
+ * Serves the Kubernetes API over plain HTTP on the loopback address. {@link ApiAccess} authenticates local
+ * programs. Requests with a foreign {@code Origin} or {@code Host} header are rejected to block access from web pages. Each
  * request runs on a virtual thread.
  */
 public final class ApiServer implements AutoCloseable {
@@ -39,12 +39,14 @@ public final class ApiServer implements AutoCloseable {
             Thread.ofVirtual().name("api-", 0).factory());
     private final Resources resources;
     private final ResourceHandler resourceHandler;
+    private final ApiAccess access;
     private final RequestAuditor audit;
     private volatile boolean stopping;
 
-    private ApiServer(Resources resources, PodLogs logs, Clock clock, int port, RequestAuditor audit)
+    private ApiServer(Resources resources, PodLogs logs, Clock clock, int port, ApiAccess access, RequestAuditor audit)
             throws IOException {
         this.resources = resources;
+        this.access = access;
         this.audit = audit;
         this.resourceHandler = new ResourceHandler(resources, logs, clock, () -> stopping);
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port), BACKLOG);
@@ -59,14 +61,16 @@ public final class ApiServer implements AutoCloseable {
      * @param port 0 selects a free port
      * @throws IOException if the port is in use
      */
-    public static ApiServer start(Resources resources, PodLogs logs, Clock clock, int port) throws IOException {
-        return start(resources, logs, clock, port, RequestAuditor.NONE);
+    public static ApiServer start(Resources resources, PodLogs logs, Clock clock, int port, ApiAccess access)
+            throws IOException {
+        return start(resources, logs, clock, port, access, RequestAuditor.NONE);
     }
 
     /** Starts a server that reports each request to {@code audit}. */
-    public static ApiServer start(Resources resources, PodLogs logs, Clock clock, int port, RequestAuditor audit)
+    public static ApiServer start(
+            Resources resources, PodLogs logs, Clock clock, int port, ApiAccess access, RequestAuditor audit)
             throws IOException {
-        return new ApiServer(resources, logs, clock, port, audit);
+        return new ApiServer(resources, logs, clock, port, access, audit);
     }
 
     public int port() {
@@ -82,6 +86,7 @@ public final class ApiServer implements AutoCloseable {
         try {
             audit.received(call.method(), exchange.getRequestURI().getPath(), call.flag("watch"));
             checkCaller(call);
+            access.check(call);
             if (call.header("Upgrade").equalsIgnoreCase("websocket")) {
                 // An empty 200 response makes clients that prefer WebSocket watches fall back to plain HTTP.
                 call.respond(200, "application/json", new byte[0]);
