@@ -1,5 +1,13 @@
 package io.kvcluster.client;
 
+import java.util.Optional;
+import java.util.Map;
+import java.util.List;
+import java.nio.file.Path;
+import java.io.IOException;
+import io.kvcluster.security.MountedFiles;
+import io.kvcluster.security.Credentials;
+
 /**
  * The network address of a server.
  *
@@ -39,6 +47,28 @@ public record Address(String host, int port) {
                     "address '" + text + "': port '" + port + "' is not a number in 1..65535; expected host:port");
         }
         return new Address(unbracketed(text.substring(0, colon)), Integer.parseInt(port));
+    }
+
+    /**
+     * Reads the files {@code host} and {@code port} of a credentials directory. Returns empty unless both exist.
+     *
+     * @throws IllegalArgumentException if the directory is unreadable, or the address is invalid
+     */
+    public static Optional<Address> inCredentials(Path directory) {
+        try {
+            Map<String, String> files = MountedFiles.read(directory, List.of(Credentials.HOST, Credentials.PORT));
+            String host = files.get(Credentials.HOST);
+            String port = files.get(Credentials.PORT);
+            if (host == null || port == null) {
+                return Optional.empty();
+            }
+            if (!port.strip().matches("[0-9]{1,5}")) {
+                throw new IllegalArgumentException("port is '" + port.strip() + "', but must be 1..65535");
+            }
+            return Optional.of(new Address(unbracketed(host.strip()), Integer.parseInt(port.strip())));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException("cannot use the credentials in " + directory + ": " + e.getMessage(), e);
+        }
     }
 
     private static String unbracketed(String host) {

@@ -1,5 +1,9 @@
 package io.kvcluster.client;
 
+import java.util.Collections;
+import java.security.cert.X509Certificate;
+import io.grpc.Status;
+import io.grpc.ForwardingClientCallListener;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -16,7 +20,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.kvcluster.security.Credentials;
 import io.kvcluster.security.TlsManagers;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
@@ -24,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each new connection the current TLS settings, and each new call the current token. Thread-safe.
+ * Gives each new connection the current TLS settings, and each new call a token. Thread-safe.
  *
  * <p><b>Must</b>: only {@link #secure} attaches the token, so that it is never sent without TLS.
  */
@@ -35,26 +38,26 @@ final class ChannelSecurity {
 
     private static final String UNUSABLE = "a certificate or key has an unsupported type; use P-256, P-384 or RSA";
 
-    private record Settings(SslContext tls, String serverName, Optional<String> authorization) {
+    private record Settings(SslContext tls, String serverName, List<X509Certificate> trust) {
         static Settings of(Credentials credentials) throws SSLException {
             SslContextBuilder tls = GrpcSslContexts.forClient().trustManager(new ServerVerifier(credentials));
             credentials.certificate().map(TlsManagers::keyManager).ifPresent(tls::keyManager);
-            return new Settings(
-                    tls.build(),
-                    credentials.serverName(),
-                    credentials.token().map(token -> "Bearer " + token.reveal()));
+            return new Settings(tls.build(), credentials.serverName(), credentials.trust());
         }
 
-        @Override
-        public String toString() {
-            return serverName;
+        /** A cluster that replaces its CA publishes both for a while. */
+        boolean trustsSameCluster(Settings other) {
+            return serverName.equals(other.serverName)
+                    && (trust.equals(other.trust) || !Collections.disjoint(trust, other.trust));
         }
     }
 
+    private final TokenRotation tokens;
     private volatile Settings current;
 
     /** @throws IllegalArgumentException if the TLS library rejects the credentials */
     ChannelSecurity(Credentials credentials) {
+        this.tokens = new TokenRotation(credentials.token(), System::nanoTime);
         try {
             this.current = Settings.of(credentials);
         } catch (SSLException e) {
@@ -65,13 +68,19 @@ final class ChannelSecurity {
     /** Returns false, and keeps the previous settings, if the TLS library rejects the credentials. */
     boolean update(Credentials credentials) {
         try {
-            current = Settings.of(credentials);
+            Settings next = Settings.of(credentials);
+            tokens.replace(credentials.token(), next.trustsSameCluster(current));
+            current = next;
             return true;
         } catch (SSLException | IllegalStateException e) {
             LOG.warn("cannot use the new credentials for TLS; the previous ones remain in use: {}", UNUSABLE);
             LOG.debug("the TLS library rejected the credentials", e);
             return false;
         }
+    }
+
+    TokenRotation tokens() {
+        return tokens;
     }
 
     NettyChannelBuilder secure(NettyChannelBuilder channel) {
@@ -82,13 +91,30 @@ final class ChannelSecurity {
     }
 
     private final class TokenHeader implements ClientInterceptor {
+        private final TokenRotation.Selector selector = tokens.new Selector();
+
         @Override
         public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
             return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
                 @Override
                 public void start(ClientCall.Listener<R> listener, Metadata headers) {
-                    current.authorization().ifPresent(value -> headers.put(AUTHORIZATION, value));
-                    super.start(listener, headers);
+                    String token = selector.next();
+                    if (token != null) {
+                        headers.put(AUTHORIZATION, "Bearer " + token);
+                    }
+                    super.start(token == null ? listener : reportingRefusal(listener, token), headers);
+                }
+            };
+        }
+
+        private <R> ClientCall.Listener<R> reportingRefusal(ClientCall.Listener<R> listener, String token) {
+            return new ForwardingClientCallListener.SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                    if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+                        selector.onRefused(token);
+                    }
+                    super.onClose(status, trailers);
                 }
             };
         }

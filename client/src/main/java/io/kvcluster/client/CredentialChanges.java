@@ -16,7 +16,7 @@ interface CredentialChanges {
         }
     };
 
-    /** Increases after new credentials have taken effect. Read it before sending a request. */
+    /** Increases after new credentials have taken effect, or a refused token was set aside. Read it before sending a request. */
     long generation();
 
     /** Checks for new credentials now. The future always completes normally. */

@@ -11,24 +11,35 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads a credentials directory and detects changes. Not thread-safe. */
+/** Reads the files of a credentials directory and detects changes. Not thread-safe. */
 final class CredentialFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialFiles.class);
 
-    private final Path directory;
+    private final String place;
+    private final Source source;
     private Map<String, String> files;
     private Credentials credentials;
     private String reportedProblem = "";
 
+    interface Source {
+        Map<String, String> read() throws IOException;
+    }
+
     /** @throws IllegalArgumentException if the directory is unreadable or invalid */
     CredentialFiles(Path directory) {
-        this.directory = directory;
+        this(directory.toString(), () -> MountedFiles.read(directory, Credentials.FILES));
+    }
+
+    /** @param place names the source in messages */
+    CredentialFiles(String place, Source source) {
+        this.place = place;
+        this.source = source;
         try {
-            this.files = MountedFiles.read(directory, Credentials.FILES);
+            this.files = source.read();
             this.credentials = parse(files);
         } catch (IOException | InvalidSecurityFileException e) {
             throw new IllegalArgumentException(
-                    "cannot use the credentials in " + directory + ": " + e.getMessage()
+                    "cannot use the credentials in " + place + ": " + e.getMessage()
                             + "; kubectl kv login writes a valid directory",
                     e);
         }
@@ -41,7 +52,7 @@ final class CredentialFiles {
     /** Returns the new credentials if the files have changed and are valid. Logs each problem once. Blocks. */
     Optional<Credentials> readChange() {
         try {
-            Map<String, String> read = MountedFiles.read(directory, Credentials.FILES);
+            Map<String, String> read = source.read();
             boolean changed = !read.equals(files);
             if (changed) {
                 Credentials next = parse(read);
@@ -56,7 +67,7 @@ final class CredentialFiles {
             if (!problem.equals(reportedProblem)) {
                 reportedProblem = problem;
                 LOG.warn(
-                        "cannot reload the credentials in {}; the previous ones remain in use: {}", directory, problem);
+                        "cannot reload the credentials in {}; the previous ones remain in use: {}", place, problem);
             }
             return Optional.empty();
         }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Polls a credentials directory on its own thread, so that a slow file system delays no request. Thread-safe. */
+/** Polls the credentials on its own thread, so that a slow file system delays no request. Thread-safe. */
 final class CredentialReloader implements CredentialChanges, AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
 
@@ -34,14 +34,21 @@ final class CredentialReloader implements CredentialChanges, AutoCloseable {
         this.security = security;
     }
 
-    void start(Listener onChange) {
+    /** @param renewSessions replaces the sessions, which may have been opened with a previous token */
+    void start(Listener onChange, Runnable renewSessions) {
         listener = onChange;
-        thread.scheduleWithFixedDelay(this::reload, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        Runnable poll = () -> {
+            reload();
+            if (security.tokens().beginSessionRenewal()) {
+                renewSessions.run();
+            }
+        };
+        thread.scheduleWithFixedDelay(poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public long generation() {
-        return generation.get();
+        return generation.get() + security.tokens().switches();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.kvcluster.client;
 
+import io.kvcluster.security.Credentials;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -97,6 +98,16 @@ public final class KvClient implements AutoCloseable {
         };
     }
 
+    /**
+     * Like {@link #connect(KvClientConfig)}, for credentials that change but are not in a directory. They replace those of the configuration.
+     *
+     * @param credentials called now, and then every second on a thread of the client; it may block, but must not throw
+     */
+    public static KvClient connectFollowing(KvClientConfig config, Supplier<Credentials> credentials) {
+        return connectReloading(
+                config, new CredentialFiles("memory", () -> credentials.get().files()), UnaryOperator.identity());
+    }
+
     private static KvClient connectWith(KvClientConfig config, @Nullable ChannelSecurity security) {
         NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions(), security);
         return new KvClient(config, connector, connector, CredentialChanges.NONE, System::nanoTime);
@@ -113,7 +124,10 @@ public final class KvClient implements AutoCloseable {
             connector.close();
         };
         KvClient client = new KvClient(config, connector.andThen(interceptor), network, reloader, System::nanoTime);
-        reloader.start(newCertificate -> client.engine.nodes().all().forEach(node -> node.renew(newCertificate)));
+        NodePool nodes = client.engine.nodes();
+        reloader.start(
+                newCertificate -> nodes.all().forEach(node -> node.renew(newCertificate)),
+                () -> nodes.all().forEach(Node::renewSessions));
         return client;
     }
 

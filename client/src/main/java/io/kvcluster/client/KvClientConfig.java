@@ -77,6 +77,19 @@ public record KvClientConfig(
     }
 
     /**
+     * Returns the default configuration for a credentials directory that also has the files {@code host} and {@code port},
+     * such as the mounted application Secret. See {@link #withCredentials(Path)}.
+     *
+     * @throws IllegalArgumentException if the directory has no valid address
+     */
+    public static KvClientConfig fromCredentials(Path directory) {
+        Address server = Address.inCredentials(directory)
+                .orElseThrow(() -> new IllegalArgumentException(directory
+                        + " must have the files host and port; add them, or use KvClientConfig.of and withCredentials"));
+        return of(server).withCredentials(directory);
+    }
+
+    /**
      * A single thread batches more operations per message and wakes up less often than two, but could become the
      * bottleneck with more CPUs.
      */
@@ -127,7 +140,8 @@ public record KvClientConfig(
     /**
      * Returns a copy that connects with TLS. The directory contains {@code server-name}, usually {@code ca.crt}, and
      * as the identity either {@code token}, or {@code tls.crt} and {@code tls.key}. The client reads it in {@link
-     * KvClient#connect} and then every second. While the files are invalid, it keeps the previous ones.
+     * KvClient#connect} and then every second. While the files are invalid, it keeps the previous ones. It also uses
+     * the previous token with a node that does not accept the new one yet. Other files are ignored.
      */
     public KvClientConfig withCredentials(Path directory) {
         return with(new CredentialSource.Directory(directory));

@@ -177,6 +177,10 @@ final class Node {
         channels.forEach(lane -> lane.renew(newCertificate));
     }
 
+    void renewSessions() {
+        channels.forEach(NodeChannel::renewSession);
+    }
+
     /** Creates a long-lived call. It does not count as a pending request, because it may be silent for seconds. */
     <Q, R> ClientCall<Q, R> newStream(MethodDescriptor<Q, R> method, CallOptions options) {
         return nextChannel().channel().newCall(method, options);

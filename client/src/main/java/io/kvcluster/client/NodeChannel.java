@@ -73,6 +73,11 @@ final class NodeChannel {
             channel().notifyWhenStateChanged(ConnectivityState.SHUTDOWN, pendingResets::decrementAndGet);
             var unused = channel().getState(true);
         }
+        renewSession();
+    }
+
+    /** Lets the session finish its requests. The next request starts another one. */
+    void renewSession() {
         Session outdated = session.getAndSet(null);
         if (outdated != null) {
             outdated.closeGracefully();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.atomic.AtomicReference;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
@@ -187,6 +188,71 @@ class CredentialsTest {
     }
 
     @Test
+    void thePreviousTokenIsUsedUntilTheNodesAcceptTheNewOne() throws Exception {
+        Credentials user = access.newUser();
+        KvClient client = connect(user);
+        awaitSession(client, token(user));
+
+        Credentials next = access.credentials(Token.generate());
+        FakeAccess.write(directory, next);
+        await().atMost(PATIENCE).until(() -> {
+            assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
+            return access.calls().stream().anyMatch(call -> call.identity().equals(token(next)));
+        });
+        access.forgetCalls();
+        assertThat(client.batch(List.of(new BatchItem.Get(KEY)), QUORUM)).hasOnlyElementsOfType(GetOutcome.Found.class);
+        FakeWatches server =
+                cluster.watches().then(call -> call.send(synced("a"))).then(call -> call.send(progress("b")));
+        Watch watch = client.watch(WatchOptions.key(KEY).within(HOUR));
+        assertThat(watch.next()).isEqualTo(new WatchEvent.Synced("a"));
+        awaitSession(client, token(user));
+
+        access.forgetCalls();
+        access.admitted.add(token(next));
+        awaitSession(client, token(next));
+
+        access.admitted.remove(token(user));
+        server.calls().getLast().fail(Status.Code.UNAUTHENTICATED, Reason.UNAUTHENTICATED);
+        assertThat(watch.next()).isEqualTo(new WatchEvent.Progress("b"));
+        assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
+    }
+
+    @Test
+    void thePreviousTokenIsNotSentToAnotherCluster() {
+        ChannelSecurity security = new ChannelSecurity(access.newUser());
+        Credentials other = new FakeAccess().newUser();
+        security.update(other);
+        TokenRotation.Selector selector = security.tokens().new Selector();
+        selector.onRefused(token(other));
+        assertThat(selector.next()).isEqualTo(token(other));
+    }
+
+    @Test
+    void followsCredentialsInMemory() {
+        AtomicReference<Credentials> current = new AtomicReference<>(access.newUser());
+        clients.add(KvClient.connectFollowing(KvClientConfig.of(cluster.seed(0)), current::get));
+        awaitSession(clients.getLast(), token(current.get()));
+        current.set(access.newUser());
+        awaitSession(clients.getLast(), token(current.get()));
+    }
+
+    @Test
+    void aDirectoryCanHaveTheAddressAndFurtherFiles() throws IOException {
+        FakeAccess.write(directory, access.newUser());
+        Files.writeString(directory.resolve("type"), "kvcluster");
+        Files.writeString(directory.resolve("host"), cluster.seed(0).host() + "\n");
+        assertThatThrownBy(() -> KvClientConfig.fromCredentials(directory))
+                .hasMessageContaining("must have the files host and port");
+        Files.writeString(directory.resolve("port"), "grpc");
+        assertThatThrownBy(() -> KvClientConfig.fromCredentials(directory))
+                .hasMessageContaining("port is 'grpc', but must be 1..65535");
+
+        Files.writeString(directory.resolve("port"), cluster.seed(0).port() + "\n");
+        assertThat(connect(KvClientConfig.fromCredentials(directory)).put(KEY, KEY, QUORUM))
+                .isInstanceOf(WriteOutcome.Applied.class);
+    }
+
+    @Test
     void aReplacedClientCertificateRenewsTheConnections() throws IOException {
         access.admitted.addAll(List.of("old", "new"));
         KvClient client =
@@ -223,7 +289,7 @@ class CredentialsTest {
                 CredentialReloader reloader = new CredentialReloader(files, security)) {
             Connection connection = connector.apply(cluster.seed(0));
             Node node = new Node(cluster.seed(0), List.of(connection), reloader, System::nanoTime);
-            reloader.start(node::renew);
+            reloader.start(node::renew, node::renewSessions);
             try {
                 assertThat(handshakeFailure(node).retryable()).isFalse();
                 deferTasks(connection, release);
@@ -342,6 +408,7 @@ class CredentialsTest {
         assertThat(watch.next()).isEqualTo(new WatchEvent.Progress("b"));
         assertThat(server.calls().getLast().request.getResume()).isEqualTo("a");
 
+        access.admitted.clear();
         server.calls().getLast().fail(Status.Code.UNAUTHENTICATED, Reason.UNAUTHENTICATED);
         assertThatThrownBy(watch::next).hasMessage("fake says UNAUTHENTICATED");
         assertThat(server.calls()).hasSize(2);
@@ -351,6 +418,7 @@ class CredentialsTest {
     void aWatchEndsIfTheChangedTokenIsRejectedToo() throws Exception {
         Watch watch = connect(access.newUser()).watch(WatchOptions.key(KEY).within(HOUR));
         watch.next();
+        access.admitted.clear();
         FakeAccess.write(directory, access.credentials(Token.generate()));
         cluster.watches().calls().getLast().fail(Status.Code.UNAUTHENTICATED, Reason.UNAUTHENTICATED);
         assertThatThrownBy(watch::next).hasMessage("fake says UNAUTHENTICATED");

@@ -104,6 +104,10 @@ public final class FakeAccess implements ServerInterceptor {
         return List.copyOf(calls);
     }
 
+    void forgetCalls() {
+        calls.clear();
+    }
+
     ServerCredentials serverCredentials() {
         return plaintext
                 ? InsecureServerCredentials.create()

@@ -21,6 +21,10 @@ public record Credentials(
     public static final String CERTIFICATE = "tls.crt";
     public static final String KEY = "tls.key";
     public static final List<String> FILES = List.of(CA, SERVER_NAME, TOKEN, CERTIFICATE, KEY);
+    /** With {@link #PORT}, the gRPC address of the cluster. Both files are optional. */
+    public static final String HOST = "host";
+
+    public static final String PORT = "port";
 
     private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
 
