@@ -127,7 +127,7 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     /** Makes all nodes report another address for this node, which keeps serving at the old one until it restarts. */
-    void relocate(int node, String address) {
+    public void relocate(int node, String address) {
         relocated.put(node, address);
     }
 

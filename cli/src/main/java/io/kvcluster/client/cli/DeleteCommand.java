@@ -55,7 +55,7 @@ final class DeleteCommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Option(
-            names = "--context",
+            names = {"--context", "--causal-context"},
             paramLabel = "BASE64",
             defaultValue = "",
             description =

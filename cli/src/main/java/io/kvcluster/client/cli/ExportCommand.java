@@ -79,8 +79,7 @@ final class ExportCommand implements Callable<Integer> {
                                 + (file.equals("-") ? "standard output" : file)
                                 + (file.equals("-")
                                         ? ""
-                                        : "; resume with: kv export --resume " + file + " --consistency "
-                                                + level.label() + " " + connection.arguments()),
+                                        : "; resume with: " + connection.command("export", "--resume " + file + " --consistency " + level.label())),
                         e);
             }
             report(exporter, begin);

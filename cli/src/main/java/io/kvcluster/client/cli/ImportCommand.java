@@ -385,11 +385,10 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     private void printNextStep(ImportProgress progress) {
-        String server = " --server " + connection.serversText();
         if (progress.failed() + progress.unknown() > 0 && acked != null) {
-            output.hint("To retry the remaining records: kv import --resume --acked " + acked + " …" + server);
+            output.hint("To retry the remaining records: " + connection.command("import", "--resume --acked " + acked + " …"));
         } else if (acked != null) {
-            output.hint("To verify the import: kv verify --acked " + acked + server);
+            output.hint("To verify the import: " + connection.command("verify", "--acked " + acked));
         } else if (progress.acknowledged() > 0) {
             output.hint("To verify an import later with kv verify, run it with --acked FILE.");
         }

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import java.util.Objects;
 import io.kvcluster.client.cli.common.BinaryOutput;
 import io.kvcluster.client.cli.common.ExitCode;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
             "",
             "Example: kv local up; kv put greeting hello; kv get greeting",
             "",
-            "The server address is taken from --server, then $KV_SERVER, then defaults to localhost:50051.",
+            "The server address is taken from --server, then $KV_SERVER, then the files host and port of the credentials, and defaults to localhost:50051.",
             "A protected cluster also needs --credentials or $KV_CREDENTIALS; see kv login.",
             "A FILE of - means standard input or output. KEY and VALUE are taken literally, even if they start with @.",
             "A TIME or DURATION consists of numbers with the units w, d, h, m, s and ms in this order, such as 5s, 1h30m or 1.5d.",
@@ -114,9 +115,16 @@ public final class KvMain implements Runnable, BinaryOutput {
         kv.setCaseInsensitiveEnumValuesAllowed(true);
         kv.setUsageHelpAutoWidth(true);
         Converters.register(kv);
-        kv.setParameterExceptionHandler((e, _) -> usage(e));
+        boolean plugin = requested != null && PluginArguments.arePresent(args);
+        kv.setParameterExceptionHandler((e, _) -> usage(e, plugin));
         kv.setExecutionExceptionHandler((e, command, _) -> Errors.report(e, command.getErr()));
-        int code = kv.execute(args);
+        int code;
+        try {
+            code = kv.execute(
+                    plugin ? PluginArguments.apply(Objects.requireNonNull(kv.getSubcommands().get(args[0])), args) : args);
+        } catch (ParameterException e) {
+            code = usage(e, plugin);
+        }
         out.flush();
         err.flush();
         return code;
@@ -133,15 +141,15 @@ public final class KvMain implements Runnable, BinaryOutput {
         throw new ParameterException(spec.commandLine(), "a command is missing");
     }
 
-    private static int usage(ParameterException e) {
+    private static int usage(ParameterException e, boolean plugin) {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
         if (e instanceof CommandLine.UnmatchedArgumentException unmatched
                 && !unmatched.isUnknownOption()
                 && command.getParent() == null) {
-            String name = unmatched.getUnmatched().getFirst();
-            err.println("kv: unknown command '" + name + "'");
-            Commands.suggest(name).ifPresent(known -> err.println("Did you mean: kv " + known));
+            String unknown = unmatched.getUnmatched().getFirst();
+            err.println("kv: unknown command '" + unknown + "'");
+            Commands.suggest(unknown).ifPresent(known -> err.println("Did you mean: kv " + known));
         } else {
             err.println("kv: " + UsageErrors.describe(e));
             CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
@@ -153,7 +161,11 @@ public final class KvMain implements Runnable, BinaryOutput {
                         "Did you mean: " + option + " " + extra.getUnmatched().getFirst());
             }
         }
-        err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
+        String name = (plugin ? "kubectl " : "") + command.getCommandSpec().qualifiedName();
+        if (plugin) {
+            err.println("The cluster's name comes first: " + name + " CLUSTER ...");
+        }
+        err.println("See: " + name + " --help");
         return ExitCode.USAGE;
     }
 

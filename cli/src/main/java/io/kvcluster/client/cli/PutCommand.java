@@ -68,7 +68,7 @@ final class PutCommand implements Callable<Integer> {
     private boolean base64;
 
     @Option(
-            names = "--context",
+            names = {"--context", "--causal-context"},
             paramLabel = "BASE64",
             defaultValue = "",
             description =

@@ -19,7 +19,7 @@ final class SurvivorConnection {
     static KvClient open(ConnectionOptions connection) throws InterruptedException {
         long deadline = System.nanoTime() + connection.timeout().toNanos();
         while (true) {
-            KvClient client = KvClient.connect(connection.config());
+            KvClient client = connection.connect();
             if (!findsNoRing(client, connection.timeout())
                     || client.accessError().isPresent()
                     || System.nanoTime() - deadline > 0) {

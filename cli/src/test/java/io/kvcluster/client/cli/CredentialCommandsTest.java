@@ -41,6 +41,20 @@ class CredentialCommandsTest {
     }
 
     @Test
+    void theDirectoryNamesTheServerUnlessAnotherIsGiven() throws IOException {
+        Path credentials = FakeAccess.write(directory.resolve("c"), access.newUser());
+        Files.writeString(credentials.resolve("uri"), "https://example.invalid");
+        Files.writeString(credentials.resolve("host"), cluster.seed(0).host());
+        Files.writeString(credentials.resolve("port"), cluster.seed(0).port() + "\n");
+        Kv put = Kv.run("put", "k", "v", "--timeout=60s", "--credentials=" + credentials);
+        assertThat(put.code()).as(put.err()).isZero();
+
+        Files.writeString(credentials.resolve("port"), "grpc");
+        assertThat(Kv.run("get", "k", "--credentials=" + credentials).err()).contains("port is 'grpc'");
+        assertThat(run(credentials, "get k").code()).isZero();
+    }
+
+    @Test
     void everyCommandReportsARejectedTokenWithItsRemedy() throws IOException {
         Token token = Token.generate();
         Path credentials = FakeAccess.write(directory.resolve("c"), access.credentials(token));

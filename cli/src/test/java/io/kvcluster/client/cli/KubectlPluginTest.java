@@ -1,11 +1,14 @@
 package io.kvcluster.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.util.stream.IntStream;
+import java.time.Duration;
+import java.net.Socket;
 import com.sun.net.httpserver.HttpServer;
 import io.kvcluster.client.FakeAccess;
 import io.kvcluster.client.FakeCluster;
-import io.kvcluster.client.FakeNode;
 import io.kvcluster.security.Credentials;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("tier2")
 class KubectlPluginTest {
     private static final Path PLUGIN = Path.of("../bin/kubectl-kv");
+    private static final Duration PATIENCE = Duration.ofSeconds(50);
 
     @TempDir
     private Path directory;
@@ -39,28 +43,38 @@ class KubectlPluginTest {
     private final FakeAccess access = new FakeAccess();
     private final Map<String, String> environment = new HashMap<>();
     private final List<HttpServer> operators = new ArrayList<>();
+    private final List<Socket> closedPorts = new ArrayList<>();
     private FakeCluster cluster = FakeCluster.onLoopback(2);
 
     @BeforeEach
     void install() throws IOException {
         // The addresses that the nodes advertise are unreachable from outside the cluster.
-        cluster.nodes().forEach(node -> node.advertiseAddress("127.24.9.9:1"));
+        List<Integer> ports = IntStream.range(0, cluster.nodes().size()).mapToObj(node -> cluster.seed(node).port()).toList();
+        for (int node = 0; node < ports.size(); node++) {
+            Socket closed = new Socket();
+            closedPorts.add(closed);
+            closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            cluster.relocate(node, "127.0.0.1:" + closed.getLocalPort());
+        }
+        listPods("True", "True");
         Files.copy(PLUGIN, script("kubectl-kv", ""), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         script("kv", """
                 { echo "$*"; env; } >> "$(dirname "$0")/kv-input"
-                exec '%s' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' %s "$@"
+                exec '%s' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -cp '%s' %s "$@"
                 """.formatted(
                         Path.of(System.getProperty("java.home"), "bin", "java"),
                         System.getProperty("java.class.path"),
                         KvMain.class.getName()));
         String forwards = cluster.nodes().stream()
                 .map(node -> "*\" pod/" + node.name() + " \"*) port="
-                        + cluster.seed(cluster.nodes().indexOf(node)).port() + " ;;")
+                        + ports.get(cluster.nodes().indexOf(node)) + " ;;")
                 .collect(Collectors.joining("\n"));
         script("kubectl", """
                 echo "$*" >> "%1$s/asked"
                 case " $* " in
-                *" get kvclusters.kvcluster.io/shop "*) echo '{"spec": {"backup": {"volume": {"claimName": "nfs"}}}}' ;;
+                *" get kvclusters.kvcluster.io/shop "*)
+                    echo '{"spec": {"backup": {"volume": {"claimName": "nfs"}}}, "status": {'"$(cat "%1$s/status" 2>/dev/null)"'}}' ;;
+                *" get kvclusters.kvcluster.io/idle "*) echo '{}' ;;
                 *" get kvclusters.kvcluster.io/west "* | *" patch kvclusters.kvcluster.io/west "*)
                     echo '{"metadata": {"name": "west", "uid": "u1"}, "status": {"link": {"id": "0a", "role": "Secondary"}}}' ;;
                 *" get kvclusters.kvcluster.io/secret "*) echo 'Error from server (Forbidden)' >&2; exit 1 ;;
@@ -68,18 +82,18 @@ class KubectlPluginTest {
                 *" create token "*) echo "token-of-${!#}" ;;
                 *" create "*) tee "%1$s/created" ;;
                 *" get kvclusters "*) echo shop ;;
-                *" get pods "*=nope,* | *" get pods "*=idle,* | *" get kvcluster nope "*) ;;
+                *" get pods "*=nope,* | *" get pods "*=idle,*) echo '{"items": []}' ;;
                 *" get pods "*=kvcluster-operator*) cat "%1$s/operators" ;;
                 *"jsonpath={.metadata.namespace} "*) echo team ;;
-                *" get pods "*) echo %2$s ;;
-                **"{.status.security.clientAuth}"*) cat "%1$s/mode" 2>/dev/null || true ;;
-                    " get secret shop-admin "*) cat "%1$s/secret" 2>/dev/null || { echo Forbidden >&2; exit 1; } ;;
-                    " config view "*) echo team ;;
-                    " get kvcluster "*) echo "shop Ready" ;;
+                *" get pods "*) cat "%1$s/pods" ;;
+                *" get secrets/"*) all=$*; name=${all##*secrets/}
+                    cat "%1$s/${name%%%% *}" 2>/dev/null || { echo Forbidden >&2; exit 1; } ;;
+                *" config view "*) echo '{"contexts": [{"context": {"namespace": "team"}}]}' ;;
+                *" get kvcluster "*) echo "shop Ready" ;;
                 *" patch "*) echo patched ;;
                 *" port-forward "*)
                     case " $* " in
-                    %3$s
+                    %2$s
                     *" pod/operator-"*) all=$*; port=${all##*operator-}; port=${port%% *} ;;
                     esac
                     echo $$ >> "%1$s/forwards"
@@ -87,11 +101,14 @@ class KubectlPluginTest {
                     exec sleep 600 ;;
                 esac
                 """.formatted(
-                directory, cluster.nodes().stream().map(FakeNode::name).collect(Collectors.joining(" ")), forwards));
+                directory, forwards));
     }
 
     @AfterEach
-    void close() {
+    void close() throws IOException {
+        for (Socket socket : closedPorts) {
+            socket.close();
+        }
         operators.forEach(server -> server.stop(0));
         cluster.close();
     }
@@ -104,11 +121,96 @@ class KubectlPluginTest {
         Run repair = run("repair", "--no-wait", "--timeout", "60s", "--context=lab", "-n", "prod", "shop");
         assertThat(repair.text()).contains("started on 2 of 2 nodes");
         assertThat(Files.readString(directory.resolve("asked")))
-                .contains("--context=lab port-forward --address 127.0.0.1 --namespace prod pod/fake-1 :50051");
-        List<String> forwards = Files.readAllLines(directory.resolve("forwards"));
-        assertThat(forwards).hasSize(4);
-        assertThat(forwards.stream().map(Long::valueOf).flatMap(pid -> ProcessHandle.of(pid).stream()))
-                .noneMatch(ProcessHandle::isAlive);
+                .contains("--context=lab --namespace=prod port-forward --address=127.0.0.1 pod/fake-1 :50051");
+        assertThat(directory.resolve("forwards")).content().hasLineCount(4);
+        assertThat(runningForwards()).isEmpty();
+    }
+
+    @Test
+    void dataCommandsUseTheApplicationSecretAndAReadyPod() throws Exception {
+        protect();
+        listPods("False", "True");
+        Credentials application = access.newUser();
+        Files.writeString(directory.resolve("shop-app"), CredentialCommandsTest.secret(application));
+        byte[] value = {0, (byte) 0xff, '\n', 0x1b};
+        Files.write(directory.resolve("in"), value);
+
+        Run put = run("put", "--timeout", "60s", "--context", "lab", "shop", "-n", "prod", "--file", "-", "--", "-n");
+        assertThat(put.code()).as(put.text()).isZero();
+        Path read = directory.resolve("read");
+        ProcessBuilder get = plugin("get", "shop", "--timeout=60s", "-nprod", "--", "-n")
+                .redirectErrorStream(false)
+                .redirectOutput(read.toFile());
+        assertThat(get.start().waitFor()).isZero();
+        assertThat(read).hasBinaryContent(value);
+        assertThat(run("get", "shop", "missing", "--detailed-exit-codes", "--timeout=60s").code()).isEqualTo(4);
+
+        assertThat(directory.resolve("asked"))
+                .content()
+                .contains("--context=lab --namespace=prod get secrets/shop-admin", "pod/fake-1")
+                .doesNotContain("pod/fake-0");
+        assertThat(Files.readString(directory.resolve("asked")) + Files.readString(directory.resolve("kv-input")))
+                .doesNotContain(application.token().orElseThrow().reveal());
+        assertThat(runningForwards()).isEmpty();
+    }
+
+    @Test
+    void ownCredentialsOverrideTheSecrets() throws Exception {
+        protect();
+        Path own = FakeAccess.write(directory.resolve("own"), access.newUser());
+        Run put = run("put", "shop", "k", "v", "--timeout=60s", "--credentials", own.toString());
+        assertThat(put.code()).as(put.text()).isZero();
+        assertThat(directory.resolve("asked")).content().doesNotContain("secrets");
+    }
+
+    @Test
+    @Timeout(120)
+    void aWatchMovesToAnotherPodAndItsTunnelEndsWithSigkill() throws Exception {
+        Process watch = plugin("watch", "shop", "k", "--timeout=60s").redirectOutput(directory.resolve("out").toFile()).start();
+        try {
+            await().atMost(PATIENCE).until(() -> Files.readString(directory.resolve("out")).contains("synced"));
+            cluster.kill(0);
+            await().atMost(PATIENCE).until(() -> Files.readString(directory.resolve("out")).contains("reconnected"));
+            assertThat(directory.resolve("asked")).content().contains("pod/fake-0", "pod/fake-1");
+            assertThat(runningForwards()).isNotEmpty();
+        } finally {
+            watch.destroyForcibly();
+        }
+        await().atMost(PATIENCE).until(() -> runningForwards().isEmpty());
+    }
+
+    @Test
+    void lockLeavesItsCommandTheOptionsAndVariables() throws Exception {
+        environment.put("cluster", "mine");
+        Run lock = run("lock", "shop", "--ttl", "1m", "--timeout=60s", "job", "sh", "-c", "echo $cluster $1 $2; exit 7", "sh", "-n", "x");
+        assertThat(lock).isEqualTo(new Run(7, "mine -n x\n"));
+        assertThat(run("lock", "nope", "job", "true").code()).isEqualTo(125);
+    }
+
+    @Test
+    void usageErrorsComeBeforeAnyRequestToKubernetes() throws Exception {
+        assertThat(run("keys").text()).contains("CLUSTER is missing");
+        assertThat(run("get", "greeting")).satisfies(run -> {
+            assertThat(run.code()).isEqualTo(2);
+            assertThat(run.text()).contains("KEY is missing", "kubectl kv get CLUSTER");
+        });
+        assertThat(run("incr", "--help").text()).contains("kubectl kv increment CLUSTER", "--by");
+        assertThat(directory.resolve("asked")).doesNotExist();
+    }
+
+    private void listPods(String... ready) throws IOException {
+        Files.writeString(directory.resolve("pods"), IntStream.range(0, ready.length)
+                .mapToObj(node -> """
+                        {"metadata": {"name": "fake-%d"},
+                         "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}]}}
+                        """.formatted(node, ready[node]))
+                .collect(Collectors.joining(",", "{\"items\": [", "]}")));
+    }
+
+    private List<ProcessHandle> runningForwards() throws IOException {
+        return Files.readAllLines(directory.resolve("forwards")).stream()
+                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+                .toList();
     }
 
     @Test
@@ -140,10 +242,10 @@ class KubectlPluginTest {
     }
 
     @Test
-    void passesTheAdminSecretOnlyThroughAPipe() throws Exception {
+    void keepsTheAdminSecretOutOfArgumentsAndTheEnvironment() throws Exception {
         protect();
         Credentials admin = access.newUser();
-        Files.writeString(directory.resolve("secret"), CredentialCommandsTest.secret(admin));
+        Files.writeString(directory.resolve("shop-admin"), CredentialCommandsTest.secret(admin));
         environment.put("secret", "exported by the caller");
 
         Run status = run("status", "--timeout=60s");
@@ -151,7 +253,7 @@ class KubectlPluginTest {
         assertThat(status.text()).contains("2 of 2 up");
         assertThat(directory.resolve("kv-input"))
                 .content()
-                .contains("--server")
+                .contains("status")
                 .doesNotContain(admin.token().orElseThrow().reveal(), "\"data\"");
     }
 
@@ -165,14 +267,14 @@ class KubectlPluginTest {
         protect();
         assertThat(run("ring", "--timeout=60s").code()).isZero();
         environment.clear();
-        assertThat(run("ring").text()).contains("Secret shop-admin cannot be read: Forbidden", "--credentials DIR");
+        assertThat(run("ring").text()).contains("Secret shop-admin cannot be read", "Forbidden", "--credentials DIR");
     }
 
     private void protect() throws IOException {
         cluster.close();
         cluster = FakeCluster.protectedBy(access, 2);
         install();
-        Files.writeString(directory.resolve("mode"), "Required");
+        Files.writeString(directory.resolve("status"), "\"security\": {\"clientAuth\": \"Required\"}, \"binding\": {\"name\": \"shop-app\"}");
     }
 
     @Test
@@ -236,10 +338,11 @@ class KubectlPluginTest {
     @Test
     @Timeout(60)
     void sigtermStopsTheRunningCommand() throws Exception {
+        operator(200, "{}");
         script("kv", "echo $$; kill -s TERM $PPID; exec sleep 90");
-        Run repair = run("repair");
-        assertThat(repair.code()).isEqualTo(143);
-        assertThat(ProcessHandle.of(Long.parseLong(repair.text().strip()))).isEmpty();
+        Run plan = run("plan");
+        assertThat(plan.code()).isEqualTo(143);
+        assertThat(ProcessHandle.of(Long.parseLong(plan.text().strip()))).isEmpty();
     }
 
     @Test
@@ -284,7 +387,9 @@ class KubectlPluginTest {
         ProcessBuilder plugin = new ProcessBuilder(command).redirectErrorStream(true);
         plugin.environment().merge("PATH", directory.toString(), (path, mine) -> mine + ":" + path);
         plugin.environment().putAll(environment);
-        return plugin;
+        plugin.environment().put("KUBECONFIG", directory.resolve("kubeconfig").toString());
+        Path in = directory.resolve("in");
+        return Files.exists(in) ? plugin.redirectInput(in.toFile()) : plugin;
     }
 
     private Path script(String name, String text) throws IOException {

@@ -1,5 +1,8 @@
 package io.kvcluster.client.cli.common;
 
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.ClientReason;
@@ -23,6 +26,8 @@ import picocli.CommandLine.Spec;
 /** The options for connecting to a cluster. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ConnectionOptions {
+    private static final Address DEFAULT_SERVER = new Address("localhost", KvClientConfig.DEFAULT_PORT);
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -30,10 +35,10 @@ public final class ConnectionOptions {
             names = {"-s", "--server"},
             split = ",",
             paramLabel = "HOST:PORT",
-            defaultValue = "${env:KV_SERVER:-localhost:50051}",
+            defaultValue = "${env:KV_SERVER}",
             description =
-                    "Comma-separated addresses of nodes or of a Service, used to discover the cluster. Default: $KV_SERVER, or localhost:50051.")
-    private List<Address> servers;
+                    "Comma-separated addresses of nodes or of a Service, used to discover the cluster. Default: $KV_SERVER, the files host and port of the credentials, or localhost:50051.")
+    private @Nullable List<Address> servers;
 
     @Option(
             names = "--timeout",
@@ -53,13 +58,45 @@ public final class ConnectionOptions {
     @Mixin
     private CredentialOptions credentials;
 
+    private @Nullable ClusterRoute route;
+
+    /** Makes the command reach its cluster through a route instead of an address. */
+    public void use(ClusterRoute other) {
+        route = other;
+    }
+
+    /** Returns the configuration that the options describe. It ignores a {@linkplain #use route}. */
     public KvClientConfig config() {
-        return credentials.applyTo(
-                KvClientConfig.of(servers.toArray(Address[]::new)).withForwards(forwards));
+        return withCredentials(KvClientConfig.of(servers().toArray(Address[]::new)).withForwards(forwards));
+    }
+
+    private List<Address> servers() {
+        return servers != null
+                ? servers
+                : List.of(credentials.directory().flatMap(Address::inCredentials).orElse(DEFAULT_SERVER));
+    }
+
+    private KvClientConfig withCredentials(KvClientConfig config) {
+        return credentials.directory().map(config::withCredentials).orElse(config);
+    }
+
+    /** Like {@link #open}, without warnings. */
+    public KvClient connect() {
+        if (route == null) {
+            return KvClient.connect(config());
+        }
+        try {
+            return credentials.isGiven() ? KvClient.connect(withCredentials(route.open())) : route.connect();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UncheckedIOException(new IOException("interrupted", e));
+        }
     }
 
     public KvClient open() {
-        KvClient client = KvClient.connect(config());
+        KvClient client = connect();
         warnAboutUnknownForwards(client);
         return client;
     }
@@ -94,16 +131,27 @@ public final class ConnectionOptions {
         return RequestOptions.DEFAULT.at(level).within(timeout);
     }
 
-    /** Returns the command-line options that select the same cluster, for use in hints. */
-    public String arguments() {
-        StringBuilder text = new StringBuilder("--server " + serversText());
-        forwards.forEach((node, address) ->
-                text.append(" --forward ").append(node).append('=').append(address));
-        return text + credentials.arguments();
+    /** Returns a command line for the same cluster, for use in hints. */
+    public String command(String verb, String arguments) {
+        StringBuilder text = new StringBuilder();
+        if (route != null) {
+            text.append(route.command(verb) + " " + arguments);
+        } else {
+            text.append("kv " + verb + " " + arguments + " --server " + serversText());
+            forwards.forEach((node, address) ->
+                    text.append(" --forward ").append(node).append('=').append(address));
+        }
+        credentials
+                .directory()
+                .filter(_ -> route == null || credentials.isGiven())
+                .ifPresent(directory -> text.append(" --credentials ").append(directory));
+        return text.toString();
     }
 
     public String serversText() {
-        return String.join(",", servers.stream().map(Address::toString).toList());
+        return route != null
+                ? route.name()
+                : String.join(",", servers().stream().map(Address::toString).toList());
     }
 
     /** Returns the error message for a client that has not received a ring. */

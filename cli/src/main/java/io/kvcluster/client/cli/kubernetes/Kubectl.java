@@ -1,5 +1,7 @@
 package io.kvcluster.client.cli.kubernetes;
 
+import com.google.common.base.Joiner;
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.cli.common.Caller;
@@ -52,11 +54,27 @@ final class Kubectl implements KubernetesApi {
 
     @Override
     public List<JsonNode> list(ObjectKind kind) throws IOException, InterruptedException {
-        return Output.JSON
-                .readTree(run("", "get", kind.resource()))
-                .path("items")
-                .valueStream()
-                .toList();
+        return items(run("", "get", kind.resource()));
+    }
+
+    @Override
+    public List<JsonNode> list(ObjectKind kind, Map<String, String> labels) throws IOException, InterruptedException {
+        return items(run(
+                "",
+                "get",
+                kind.resource(),
+                "--selector=" + Joiner.on(',').withKeyValueSeparator('=').join(labels)));
+    }
+
+    private static List<JsonNode> items(String list) throws IOException {
+        return Output.JSON.readTree(list).path("items").valueStream().toList();
+    }
+
+    /** Returns the command line that runs kubectl with these arguments. */
+    List<String> commandLine(String... arguments) {
+        List<String> line = new ArrayList<>(command);
+        line.addAll(List.of(arguments));
+        return line;
     }
 
     @Override
@@ -71,8 +89,7 @@ final class Kubectl implements KubernetesApi {
     }
 
     private String run(String input, String... arguments) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(command);
-        line.addAll(List.of(arguments));
+        List<String> line = commandLine(arguments);
         line.add("--output=json");
         Process process;
         try {

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli.kubernetes;
 
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -15,6 +16,17 @@ public interface KubernetesApi {
     Optional<JsonNode> get(ObjectKind kind, String name) throws IOException, InterruptedException;
 
     List<JsonNode> list(ObjectKind kind) throws IOException, InterruptedException;
+
+    /** Returns the objects that have all these labels. */
+    default List<JsonNode> list(ObjectKind kind, Map<String, String> labels) throws IOException, InterruptedException {
+        return list(kind).stream()
+                .filter(object -> labels.entrySet().stream()
+                        .allMatch(label -> label.getValue()
+                                .equals(object.at("/metadata/labels")
+                                        .path(label.getKey())
+                                        .asText())))
+                .toList();
+    }
 
     /**
      * Creates an object and returns it as stored. Unknown fields are an error: a CRD of an earlier release would

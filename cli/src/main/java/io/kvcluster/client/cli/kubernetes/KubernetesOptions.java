@@ -44,23 +44,39 @@ public final class KubernetesOptions {
     }
 
     public KubernetesApi open() throws IOException {
+        return open(Path.of(LOCAL_KUBECONFIG));
+    }
+
+    /** Like {@link #open()}, but selects what kubectl selects, even in a directory with a local cluster. */
+    KubernetesApi openAsPlugin() throws IOException {
+        return open(Path.of(System.getenv().getOrDefault("HOME", ""), ".kube", "config"));
+    }
+
+    private KubernetesApi open(Path defaultKubeconfig) throws IOException {
         if (namespace != null && !NAMESPACE.matcher(namespace).matches()) {
             throw new IllegalArgumentException("--namespace is '" + namespace
                     + "', but must consist of at most 63 lowercase letters, digits and inner hyphens");
         }
         Optional<LocalApi> local =
-                context == null ? LocalApi.of(possibleLocalKubeconfig(), namespace) : Optional.empty();
+                context == null ? LocalApi.of(possibleLocalKubeconfig(defaultKubeconfig), namespace) : Optional.empty();
         if (local.isPresent()) {
             return local.get();
         }
+        return kubectl();
+    }
+
+    Kubectl kubectl() {
         List<String> command = new ArrayList<>(List.of("kubectl"));
         command.addAll(arguments());
         return new Kubectl(command, namespace);
     }
 
-    private Path possibleLocalKubeconfig() {
+    private Path possibleLocalKubeconfig(Path otherwise) {
         String variable = System.getenv().getOrDefault("KUBECONFIG", "");
-        return kubeconfig != null ? kubeconfig : Path.of(variable.isEmpty() ? LOCAL_KUBECONFIG : variable);
+        if (kubeconfig != null) {
+            return kubeconfig;
+        }
+        return variable.isEmpty() ? otherwise : Path.of(variable);
     }
 
     /** Returns the options that select the same namespace, each with a leading space, for use in hints. */

@@ -12,6 +12,7 @@ public enum ObjectKind {
     CLUSTER("kvcluster.io/v1beta1", "KvCluster"),
     BACKUP("kvcluster.io/v1beta1", "KvBackup"),
     NAMESPACE("v1", "Namespace"),
+    POD("v1", "Pod"),
     VOLUME("v1", "PersistentVolume"),
     CLAIM("v1", "PersistentVolumeClaim"),
     SECRET("v1", "Secret"),

@@ -1,5 +1,5 @@
 /**
- * Access to Kubernetes objects. It runs kubectl, so that every authentication method works without a Kubernetes client
+ * Access to Kubernetes objects and pods. It runs kubectl, so that every authentication method works without a Kubernetes client
  * library. Local mode is reached over plain HTTP and needs no kubectl.
  */
 @NullMarked

@@ -1,5 +1,7 @@
 package io.kvcluster.client.cli.lock;
 
+import java.util.Objects;
+import java.io.UncheckedIOException;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvLock;
@@ -100,8 +102,8 @@ public final class LockCommand implements Callable<Integer> {
                     NOT_FOUND, "command '" + command.getFirst() + "' was not found. Usage: kv lock NAME -- COMMAND");
         }
         Map<String, String> environment = Caller.environment();
-        try (Signals signals = Signals.intercept();
-                KvClient client = connection.open()) {
+        try (KvClient client = connection.open();
+                Signals signals = Signals.intercept()) {
             // Without this check, a wrong address would look like a busy lock.
             LockOutcome outcome = client.nodes(connection.timeout())
                             instanceof KvClient.Answer.Failed<?>(String reason, String message)
@@ -127,6 +129,8 @@ public final class LockCommand implements Callable<Integer> {
                             "cannot acquire lock " + name + ": " + message + " [" + reason + "]"
                                     + Remedies.of(reason, false));
             };
+        } catch (UncheckedIOException noRoute) {
+            return fail(FAILED, String.valueOf(Objects.requireNonNull(noRoute.getCause()).getMessage()));
         }
     }
 
