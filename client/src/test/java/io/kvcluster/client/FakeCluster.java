@@ -1,5 +1,6 @@
 package io.kvcluster.client;
 
+import io.kvcluster.proto.kv.Consistency;
 import com.google.protobuf.ByteString;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
@@ -203,6 +204,12 @@ public final class FakeCluster implements AutoCloseable {
         table.getDefaultsBuilder().setConflictResolution("Siblings");
         ring = Ring.require(
                 table.clearHash().setHash(RingJson.hash(table.build())).build());
+    }
+
+    /** Stores a value as another client would, or deletes the key if the value is empty. */
+    public void write(String key, String value) {
+        Optional<ByteString> bytes = value.isEmpty() ? Optional.empty() : Optional.of(ByteString.copyFromUtf8(value));
+        primaryOf(key).write(ByteString.copyFromUtf8(key), bytes, Consistency.QUORUM, 0);
     }
 
     /** Simulates {@code kill -9}: connections break and in-flight requests get no response. The node keeps its data. */

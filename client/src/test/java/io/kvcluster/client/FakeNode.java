@@ -295,7 +295,7 @@ public final class FakeNode {
         });
     }
 
-    private WriteResponse write(ByteString key, Optional<ByteString> value, Consistency level, long epoch) {
+    WriteResponse write(ByteString key, Optional<ByteString> value, Consistency level, long epoch) {
         long version = owner.nextVersion();
         for (FakeNode replica : owner.replicasOf(key)) {
             value.ifPresentOrElse(

@@ -1,5 +1,6 @@
 package io.kvcluster.client.bulk;
 
+import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -128,7 +129,7 @@ public final class ExportFile implements Closeable {
             entry.siblings()
                     .forEach(sibling ->
                             writeValue(json.withArrayProperty("siblings").addObject(), sibling));
-            text.append(JSON.writeValueAsString(json)).append('\n');
+            text.append(Escapes.document(JSON.writeValueAsString(json))).append('\n');
         }
         byte[] plain = text.toString().getBytes(StandardCharsets.UTF_8);
         byte[] bytes = compressed && plain.length > 0 ? gzip(plain) : plain;

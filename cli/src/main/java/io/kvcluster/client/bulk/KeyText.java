@@ -1,5 +1,7 @@
 package io.kvcluster.client.bulk;
 
+import java.util.regex.Pattern;
+import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
@@ -9,20 +11,31 @@ import java.util.Base64;
 /** Converts keys and values to text: UTF-8 if valid, otherwise base64 with a marker. */
 public final class KeyText {
     private static final int MAX_MESSAGE_CODE_POINTS = 100;
+    private static final Pattern PLAIN_WORD = Pattern.compile("[\\p{L}\\p{N}_@%+=:,./-]+");
 
     private KeyText() {}
 
     /** Formats a key for an error message. A long key is truncated and followed by its size. */
     public static String abbreviated(ByteString key) {
-        String text = of(key);
+        String text = unescaped(key);
         return text.codePointCount(0, text.length()) <= MAX_MESSAGE_CODE_POINTS
-                ? text
-                : text.substring(0, text.offsetByCodePoints(0, MAX_MESSAGE_CODE_POINTS)) + "… (" + key.size()
-                        + " bytes)";
+                ? Escapes.field(text)
+                : Escapes.field(text.substring(0, text.offsetByCodePoints(0, MAX_MESSAGE_CODE_POINTS))) + "… ("
+                        + key.size() + " bytes)";
     }
 
-    /** Formats bytes for display. The result is ambiguous, because a text key may also start with "base64:". */
+    /** Formats bytes for display, on one line. The result is ambiguous, because a text key may also start with "base64:". */
     public static String of(ByteString key) {
+        return Escapes.field(unescaped(key));
+    }
+
+    /** Formats a key for a suggested command. Bash and zsh decode the escapes within {@code $'…'}. */
+    public static String argument(ByteString key) {
+        String text = of(key);
+        return PLAIN_WORD.matcher(text).matches() ? text : "$'" + text.replace("'", "\\'") + "'";
+    }
+
+    private static String unescaped(ByteString key) {
         return key.isValidUtf8()
                 ? key.toStringUtf8()
                 : "base64:" + Base64.getEncoder().encodeToString(key.toByteArray());

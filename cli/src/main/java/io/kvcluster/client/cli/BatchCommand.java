@@ -146,7 +146,9 @@ final class BatchCommand implements Callable<Integer> {
                     KeyText.of(key),
                     json.path("outcome").asText(),
                     json.path("version").asText("-"),
-                    json.path("value").asText(json.path("reason").asText("")));
+                    outcomes.get(i).outcome() instanceof GetOutcome.Found found
+                            ? KeyText.of(found.value())
+                            : json.path("reason").asText(""));
         }
         output.result(results, table::print);
     }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Print the value of a key, or all values with a prefix.",
-            "On a terminal, the value is printed as a line of text, or as base64 if it is binary. A file or a pipe receives the exact bytes.",
+            "On a terminal, the value is printed as a line of text with control characters and backslashes escaped, or as base64 if it is binary. A file or a pipe receives the exact bytes.",
             "With --prefix, each key is read at quorum and printed as one line with a tab between key and value. Control characters and backslashes are escaped; use -o json for exact values."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.ClientReason;
@@ -359,7 +360,7 @@ final class ImportCommand implements Callable<Integer> {
                     Units.duration(elapsed),
                     Units.count(progress.acknowledged() / Math.max(0.001, elapsed.toMillis() / 1e3)),
                     Units.bytes(progress.acknowledgedBytes()));
-            out.println("read as " + form);
+            out.println("read as " + Escapes.document(form));
             if (progress.skipped() > 0) {
                 out.println(
                         Units.count(progress.skipped())

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.bulk.KeyText;
@@ -55,15 +56,14 @@ final class ImportPreview {
         }
         output.result(json, out -> {
             table.print(out);
-            out.println(Units.count(records, "record") + ", read as " + form + ". Nothing was stored.");
+            out.println(Units.count(records, "record") + ", read as " + Escapes.document(form) + ". Nothing was stored.");
         });
         if (expired > 0) {
             output.error("warning: the import would skip " + Units.count(expired, "expired record"));
         }
     }
 
-    static String shortened(String text) {
-        String line = text.replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
+    static String shortened(String line) {
         return line.length() > WIDTH ? line.substring(0, WIDTH) + "…" : line;
     }
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "List the keys that start with a prefix.",
-            "Keys are printed in byte order, one per line. The list includes every key whose write was acknowledged at quorum before the command started. Use -o json for binary keys and keys with line breaks."
+            "Keys are printed in byte order, one per line. The list includes every key whose write was acknowledged at quorum before the command started. Control characters and backslashes are escaped; use -o json for exact keys."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class KeysCommand implements Callable<Integer> {
@@ -70,7 +70,7 @@ final class KeysCommand implements Callable<Integer> {
             ByteString next = list(key -> output.out().println(KeyText.of(key)));
             output.out().flush();
             if (!next.isEmpty()) {
-                output.hint("To list more keys, add --after " + KeyText.of(next));
+                output.hint("To list more keys, add --after " + KeyText.argument(next));
             }
             return ExitCode.OK;
         }

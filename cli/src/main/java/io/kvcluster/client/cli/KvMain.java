@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.records.Escapes;
 import java.util.Objects;
 import io.kvcluster.client.cli.common.BinaryOutput;
 import io.kvcluster.client.cli.common.ExitCode;
@@ -78,7 +79,7 @@ public final class KvMain implements Runnable, BinaryOutput {
         try {
             code = run(new KvMain(isOutputRedirected() ? standard : null), out, err, Arguments.exact(args));
         } catch (IllegalArgumentException notText) {
-            err.println("kv: " + notText.getMessage());
+            err.println("kv: " + Escapes.document(String.valueOf(notText.getMessage())));
             code = ExitCode.USAGE;
         }
         out.flush();
@@ -111,7 +112,8 @@ public final class KvMain implements Runnable, BinaryOutput {
         shareVersion(kv);
         kv.setExpandAtFiles(false); // An argument such as @name is a literal value, not a file.
         kv.setOut(out);
-        kv.setErr(err);
+        // Messages quote arguments, files and the errors of servers.
+        kv.setErr(new PrintWriter(Escapes.writer(err), true));
         kv.setCaseInsensitiveEnumValuesAllowed(true);
         kv.setUsageHelpAutoWidth(true);
         Converters.register(kv);

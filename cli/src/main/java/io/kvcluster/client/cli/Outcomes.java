@@ -163,7 +163,7 @@ final class Outcomes {
                 output.error(operation + " '" + name + "' was not applied: " + message + " [" + reason + "]"
                         + Remedies.of(reason, retryable));
             case WriteOutcome.Unknown unknown ->
-                printUnknown(output, operation, key, unknown, "Check with: kv get -c quorum " + KeyText.of(key));
+                printUnknown(output, operation, key, unknown, "Check with: kv get -c quorum " + KeyText.argument(key));
         }
     }
 

@@ -14,7 +14,6 @@ import io.kvcluster.client.cli.common.PrefixHint;
 import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.client.cli.common.Units;
 import java.io.IOException;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -47,7 +46,7 @@ final class PrefixDelete {
             count += page.keys().size();
             for (ByteString key : page.keys()) {
                 if (output.isHumanReadable()) {
-                    output.out().println(onOneLine(key));
+                    output.out().println(KeyText.of(key));
                 } else {
                     KeyText.write(keys.addObject(), key);
                 }
@@ -69,13 +68,6 @@ final class PrefixDelete {
         if (found == 0) {
             PrefixHint.explainWildcard(output, prefix);
         }
-    }
-
-    private static String onOneLine(ByteString key) {
-        String text = KeyText.of(key);
-        return text.chars().anyMatch(Character::isISOControl)
-                ? "base64:" + Base64.getEncoder().encodeToString(key.toByteArray())
-                : text;
     }
 
     /** Returns the exit code. */

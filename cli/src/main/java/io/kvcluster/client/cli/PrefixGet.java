@@ -31,7 +31,7 @@ record PrefixGet(KvClient client, Duration timeout, Output output, ByteString pr
             ValuePage page = page(next, (int) Math.min(PAGE, left));
             for (KeyValue item : page.items()) {
                 if (output.isHumanReadable()) {
-                    output.out().println(Fields.of(item.key()) + "\t" + Fields.of(item.value()));
+                    output.out().println(KeyText.of(item.key()) + "\t" + KeyText.of(item.value()));
                 } else {
                     items.add(Outcomes.item(item.key(), item.reading()));
                 }
@@ -48,7 +48,7 @@ record PrefixGet(KvClient client, Duration timeout, Output output, ByteString pr
             KeyText.write(rest, "next", "nextEncoding", next);
             items.finish(rest);
         } else if (!next.isEmpty()) {
-            output.hint("To read more keys, add --after " + KeyText.of(next));
+            output.hint("To read more keys, add --after " + KeyText.argument(next));
         } else if (!found) {
             PrefixHint.explainWildcard(output, prefix);
         }

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -82,9 +83,9 @@ final class RedisSurvey implements RedisRecords.Unsupported {
         output.result(json, out -> {
             out.println(source + " has " + Units.bytes(bytes) + " that kvcluster can store.");
             keysByType.forEach((type, count) -> out.println("  " + type.text() + ": " + Units.count(count)));
-            problems().forEach(problem -> out.println("Unsupported: " + problem));
+            problems().forEach(problem -> out.println("Unsupported: " + Escapes.document(problem)));
             missing.forEach((command, count) -> out.println("Unsupported: the command "
-                    + command.toUpperCase(Locale.ROOT).replace('|', ' ') + " (calls in any database: "
+                    + Escapes.field(command.toUpperCase(Locale.ROOT).replace('|', ' ')) + " (calls in any database: "
                     + Units.count(count) + ")"));
             settings.forEach((field, reason) -> out.println("Set spec.resp." + field + ": " + reason + "."));
             unchecked.forEach(each -> out.println("Not checked: " + each + "."));

@@ -83,7 +83,7 @@ record TxnOutput(
 
     private String advice(String reason) {
         if (reason.equals(Reason.IDEMPOTENCY_KEY_EXPIRED.name())) {
-            return "Check with: kv get -c quorum " + KeyText.of(key);
+            return "Check with: kv get -c quorum " + KeyText.argument(key);
         }
         if (reason.equals(Reason.INVALID_PARAMETER.name())) {
             return "Correct --first-attempt or this machine's clock, and repeat the command";

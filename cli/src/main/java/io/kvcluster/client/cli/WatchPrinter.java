@@ -89,8 +89,8 @@ final class WatchPrinter {
     private Optional<String> line(WatchEvent event) {
         return switch (event) {
             case WatchEvent.Put put ->
-                Optional.of("put\t" + Fields.of(put.key()) + (keysOnly ? "" : "\t" + Fields.of(put.value())));
-            case WatchEvent.Delete delete -> Optional.of("delete\t" + Fields.of(delete.key()));
+                Optional.of("put\t" + KeyText.of(put.key()) + (keysOnly ? "" : "\t" + KeyText.of(put.value())));
+            case WatchEvent.Delete delete -> Optional.of("delete\t" + KeyText.of(delete.key()));
             case WatchEvent.Reset _, WatchEvent.Synced _ -> Optional.of(name(event));
             case WatchEvent.Progress _ -> Optional.empty();
         };

@@ -169,7 +169,8 @@ final class RecordFields {
     }
 
     IOException error(@Nullable String description) {
-        return new IOException("line " + line + (key.isEmpty() ? "" : ", key '" + key + "'") + ": " + description);
+        String place = "line " + line + (key.isEmpty() ? "" : ", key '" + Escapes.field(key) + "'");
+        return new IOException(place + ": " + String.valueOf(description).replace("\n", "\\n"));
     }
 
     static String abbreviate(Field member) {

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli.common;
 
+import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -46,7 +47,7 @@ public final class ListOutput {
     /** Starts lazily, so that a command that fails at once prints nothing. */
     private JsonGenerator started() throws IOException {
         if (generator == null) {
-            generator = mapper.createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+            generator = mapper.createGenerator(Escapes.writer(out)).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
             generator.writeStartObject();
             generator.writeArrayFieldStart(field);
         }

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli.common;
 
+import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -59,8 +60,8 @@ public final class Output {
         try {
             switch (format) {
                 case TABLE -> printText.accept(out);
-                case JSON -> out.println(JSON.writeValueAsString(json));
-                case YAML -> out.print(YAML.writeValueAsString(json));
+                case JSON -> out.println(Escapes.document(JSON.writeValueAsString(json)));
+                case YAML -> out.print(Escapes.document(YAML.writeValueAsString(json)));
             }
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("failed to serialize the result", e);
@@ -72,10 +73,10 @@ public final class Output {
     public void record(JsonNode json) {
         addVersionStrings(json);
         try {
-            out().print(
+            out().print(Escapes.document(
                             format == Format.YAML
                                     ? "---\n" + YAML.writeValueAsString(json)
-                                    : json + System.lineSeparator());
+                                    : json + "\n"));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("failed to serialize the result", e);
         }

@@ -37,7 +37,8 @@ public final class ProgressLine implements AutoCloseable {
 
     private void print() {
         if (terminal) {
-            err.print("\r\u001b[K" + text.get());
+            eraseLine();
+            err.print(text.get());
         } else {
             err.println(text.get());
         }
@@ -48,8 +49,13 @@ public final class ProgressLine implements AutoCloseable {
     public void close() {
         timer.shutdownNow();
         if (terminal) {
-            err.print("\r\u001b[K");
-            err.flush();
+            eraseLine();
         }
+    }
+
+    /** Bypasses {@link #err}, which escapes control characters. */
+    private static void eraseLine() {
+        System.err.print("\r\u001b[K");
+        System.err.flush();
     }
 }

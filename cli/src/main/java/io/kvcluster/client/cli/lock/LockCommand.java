@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli.lock;
 
+import io.kvcluster.client.records.Escapes;
 import java.util.Objects;
 import java.io.UncheckedIOException;
 import com.google.protobuf.ByteString;
@@ -111,7 +112,7 @@ public final class LockCommand implements Callable<Integer> {
                     : client.lock(
                             key,
                             options,
-                            error -> report("still trying to acquire lock " + name + ": " + error.message() + " ["
+                            error -> report("still trying to acquire lock " + Escapes.field(name) + ": " + error.message() + " ["
                                     + error.reason() + "]"));
             Optional<Signals.Signal> signal = signals.stopInterrupting();
             if (signal.isPresent()) {
@@ -122,11 +123,11 @@ public final class LockCommand implements Callable<Integer> {
             }
             return switch (outcome) {
                 case LockOutcome.Acquired(KvLock lock) -> run(lock, options, signals, environment);
-                case LockOutcome.Busy _ -> fail(BUSY, "lock " + name + " is held by another client");
+                case LockOutcome.Busy _ -> fail(BUSY, "lock " + Escapes.field(name) + " is held by another client");
                 case LockOutcome.Failed(String reason, String message) ->
                     fail(
                             FAILED,
-                            "cannot acquire lock " + name + ": " + message + " [" + reason + "]"
+                            "cannot acquire lock " + Escapes.field(name) + ": " + message + " [" + reason + "]"
                                     + Remedies.of(reason, false));
             };
         } catch (UncheckedIOException noRoute) {
@@ -145,7 +146,7 @@ public final class LockCommand implements Callable<Integer> {
         try (lock;
                 Watchdog watchdog = Watchdog.start()) {
             Supervisor supervisor = new Supervisor(
-                    lock, options.validity(), watchdog, cause -> report("lost lock " + name + ": " + cause));
+                    lock, options.validity(), watchdog, cause -> report("lost lock " + Escapes.field(name) + ": " + cause));
             signals.forwardTo(supervisor::signal);
             return supervisor.run(command, environment).orElse(LOST);
         } catch (ChildProcess.StartFailure e) {

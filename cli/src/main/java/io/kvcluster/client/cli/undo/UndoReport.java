@@ -51,7 +51,7 @@ final class UndoReport {
             list.add(item.put("difference", difference.text()).put("undone", applied && selected.contains(difference)));
         } else if (counts.count(difference) <= EXAMPLES + 1) {
             examples.computeIfAbsent(difference, _ -> new StringJoiner("\n  ", "  ", ""))
-                    .add(counts.count(difference) > EXAMPLES ? "..." : oneLine(key));
+                    .add(counts.count(difference) > EXAMPLES ? "..." : KeyText.abbreviated(key));
         }
     }
 
@@ -95,12 +95,8 @@ final class UndoReport {
         }
         value.ifPresent(each -> output.out()
                 .println("The archived value was written at " + Difference.timeOf(each.getVersion()) + ": "
-                        + oneLine(each.getValue())));
+                        + KeyText.abbreviated(each.getValue())));
         output.out().flush();
-    }
-
-    private static String oneLine(ByteString bytes) {
-        return KeyText.abbreviated(bytes).replaceAll("\\p{Cc}", "?");
     }
 
     private String action(Difference difference) {
