@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.cli.common.Units;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.Condition;
 import io.kvcluster.client.KvClient;
@@ -10,8 +11,6 @@ import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ReplicationOption;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(name = "put", mixinStandardHelpOptions = true, description = "Write a value to a key.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class PutCommand implements Callable<Integer> {
+    /** The node enforces the exact limit. */
+    private static final int MAX_READ_BYTES = 16 << 20;
+
     @Spec
     private CommandSpec spec;
 
@@ -131,8 +133,14 @@ final class PutCommand implements Callable<Integer> {
         if (text != null) {
             return ByteString.copyFrom(Outcomes.bytes(text, base64));
         }
-        return from == null || from.equals("-")
-                ? ByteString.readFrom(System.in)
-                : ByteString.copyFrom(Files.readAllBytes(Path.of(from)));
+        String source = from == null ? "-" : from;
+        try (Input in = Input.open(source)) {
+            byte[] read = in.readNBytes(MAX_READ_BYTES + 1);
+            if (read.length > MAX_READ_BYTES) {
+                throw new IOException("--file " + source + " has more than " + Units.bytes(MAX_READ_BYTES)
+                        + ", but a value must have at most 1 MiB");
+            }
+            return ByteString.copyFrom(read);
+        }
     }
 }

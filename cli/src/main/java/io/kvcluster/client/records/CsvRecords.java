@@ -135,7 +135,7 @@ final class CsvRecords implements RecordSource {
         for (int i = 0; i < cells.size(); i++) {
             String name = i < header.size() ? header.get(i) : "";
             if (name.isEmpty() && !cells.get(i).isEmpty()) {
-                throw members.error("\"" + cells.get(i) + "\" is in column " + (i + 1)
+                throw members.error(RecordFields.abbreviate(new RecordFields.Field(RecordFields.Kind.TEXT, cells.get(i))) + " is in column " + (i + 1)
                         + ", which has no name in the header (line " + headerLine
                         + "). Quote values that contain the separator");
             }

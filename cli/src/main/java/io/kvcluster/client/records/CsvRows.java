@@ -13,6 +13,10 @@ final class CsvRows implements Closeable {
      */
     private static final int MAX_CELL_LENGTH = 4 << 20;
 
+    /** Four times the columns of a spreadsheet. */
+    private static final int MAX_CELLS = 1 << 16;
+
+    private static final int MAX_ROW_LENGTH = 4 * MAX_CELL_LENGTH;
     private static final int END = -1;
 
     private final Reader in;
@@ -49,14 +53,21 @@ final class CsvRows implements Closeable {
         return text.toString();
     }
 
-    /** @throws IOException if a cell is incorrectly quoted or too long */
+    /** @throws IOException if a cell is incorrectly quoted, or a cell or the row is too long */
     List<String> row(char separator) throws IOException {
         List<String> cells = new ArrayList<>();
+        long begin = line;
+        int length = 0;
         do {
             while (skipsSpaces && next == ' ' && !cells.isEmpty()) {
                 take();
             }
             cells.add(next == '"' ? quoted(separator) : unquoted(separator));
+            length += cells.getLast().length();
+            if (cells.size() > MAX_CELLS || length > MAX_ROW_LENGTH) {
+                throw new IOException("line " + begin + ": the row has more than "
+                        + (length > MAX_ROW_LENGTH ? MAX_ROW_LENGTH + " characters" : MAX_CELLS + " cells"));
+            }
         } while (next == separator && take() == separator);
         endLine();
         return cells;

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 final class DebianPackages implements RecordSource {
     private static final Pattern FIELD = Pattern.compile("[!-9;-~]+:.*", Pattern.DOTALL);
 
+    private static final int MAX_STANZA_BYTES = 4 << 20;
     private static final byte[] BEGIN = "Package: ".getBytes(US_ASCII);
 
     private final Lines lines;
@@ -86,6 +87,9 @@ final class DebianPackages implements RecordSource {
                 throw new IOException(
                         "line " + lines.number() + " is not a \"Field: value\" line of a Debian package index: "
                                 + text.substring(0, Math.min(60, text.length())));
+            }
+            if (bytes.size() + line.length > MAX_STANZA_BYTES) {
+                throw new IOException("line " + firstLine + ": the stanza is longer than " + MAX_STANZA_BYTES + " bytes");
             }
             bytes.writeBytes(line);
             bytes.write('\n');

@@ -1,5 +1,8 @@
 package io.kvcluster.client.records;
 
+import org.jspecify.annotations.Nullable;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
@@ -19,15 +22,38 @@ import java.util.Set;
 final class JsonObjects implements Closeable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> ENVELOPE = Set.of("header", "count", "more");
+    /** Enough for a hash of 1 MiB with the shortest fields. */
+    private static final int MAX_RECORD_TOKENS = 1 << 20;
+    /** Enough for 32 siblings of 1 MiB in base64. */
+    private static final int MAX_RECORD_LENGTH = 48 << 20;
 
     private final InputText text;
     private final JsonParser parser;
     private long begin = 1;
     private boolean partial;
+    private int recordTokens;
+    private long recordLength;
 
     JsonObjects(InputText text) throws IOException {
         this.text = text;
-        this.parser = JSON.createParser(text);
+        this.parser = new JsonParserDelegate(JSON.createParser(text)) {
+            @Override
+            public @Nullable JsonToken nextToken() throws IOException {
+                JsonToken token = super.nextToken();
+                limitRecord(token == null ? 0 : getTextLength());
+                return token;
+            }
+        };
+    }
+
+    private void limitRecord(int tokenLength) throws IOException {
+        recordLength += tokenLength;
+        if (++recordTokens > MAX_RECORD_TOKENS || recordLength > MAX_RECORD_LENGTH) {
+            throw new IOException("line " + begin + ": the record has more than "
+                    + (recordLength > MAX_RECORD_LENGTH
+                            ? MAX_RECORD_LENGTH + " characters"
+                            : MAX_RECORD_TOKENS + " names and values"));
+        }
     }
 
     /** @throws IOException if the input is not valid JSON or has a value that is not an object */
@@ -35,6 +61,8 @@ final class JsonObjects implements Closeable {
         try {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 begin = parser.currentTokenLocation().getLineNr();
+                recordTokens = 0;
+                recordLength = 0;
                 switch (token) {
                     case START_ARRAY, END_ARRAY, END_OBJECT -> {}
                     case FIELD_NAME -> endOfEnvelope();
@@ -145,6 +173,9 @@ final class JsonObjects implements Closeable {
         String record = line == begin || !inside ? "" : " (in the record that begins in line " + begin + ")";
         if (e instanceof JsonEOFException) {
             return "line " + line + record + ": the file ends in the middle of a record. It may be truncated";
+        }
+        if (e instanceof StreamConstraintsException) {
+            return "line " + line + record + ": a string, a number or a name is too long, or the nesting is too deep";
         }
         String from = at == null ? "" : text.wordAt(at.getCharOffset());
         if (from.startsWith("\uFEFF")) {

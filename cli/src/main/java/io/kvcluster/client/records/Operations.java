@@ -14,6 +14,8 @@ import java.util.Optional;
  * Parses the input of {@code kv batch}: JSON objects with an {@code op} field, otherwise read like imported records.
  */
 public final class Operations {
+    private static final long MAX_BYTES = 256 << 20;
+
     private Operations() {}
 
     /**
@@ -22,16 +24,30 @@ public final class Operations {
      */
     public static List<BatchItem> read(InputStream in, String name, int maxOperations) throws IOException {
         List<BatchItem> items = new ArrayList<>();
+        long bytes = 0;
         try (JsonObjects objects =
                 new JsonObjects(InputText.decode(DecompressedInput.of(in, name), Optional.empty()))) {
             for (Optional<RecordFields> next = objects.next(); next.isPresent(); next = objects.next()) {
                 if (items.size() == maxOperations) {
                     throw new IOException("more than " + maxOperations + " operations; for many puts use kv import");
                 }
-                items.add(item(next.get()));
+                BatchItem item = item(next.get());
+                bytes += size(item);
+                if (bytes > MAX_BYTES) {
+                    throw next.get().error("the batch has more than " + MAX_BYTES + " bytes; split it, or use kv import");
+                }
+                items.add(item);
             }
         }
         return items;
+    }
+
+    private static long size(BatchItem item) {
+        return switch (item) {
+            case BatchItem.If conditional -> size(conditional.write());
+            case BatchItem.Put put -> put.key().size() + (long) put.value().size();
+            case BatchItem.Get _, BatchItem.Delete _ -> item.key().size();
+        };
     }
 
     private static BatchItem item(RecordFields members) throws IOException {
