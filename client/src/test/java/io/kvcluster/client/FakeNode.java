@@ -1,5 +1,6 @@
 package io.kvcluster.client;
 
+import java.util.Base64;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Int32Value;
@@ -82,6 +83,9 @@ public final class FakeNode {
         /** Applies the request, then fails with the given code and reason. */
         record ApplyAndFail(Status.Code code, Reason reason) implements Behaviour {}
 
+        /** Applies the request, runs the action, and then fails with an unknown outcome. */
+        record ApplyAndLose(Runnable action) implements Behaviour {}
+
         /** Fails with a plain gRPC status that has no kvcluster error details. */
         record FailWithPlainStatus(Status status) implements Behaviour {}
 
@@ -103,6 +107,9 @@ public final class FakeNode {
     volatile int port;
     private final FakeCluster owner;
     private final Map<ByteString, Stored> map = new ConcurrentHashMap<>();
+    /** The version of each key's last put or delete. */
+    private final Map<ByteString, Long> lastWrites = new ConcurrentHashMap<>();
+
     private final Queue<StreamObserver<?>> hanging = new ConcurrentLinkedQueue<>();
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger batches = new AtomicInteger();
@@ -111,6 +118,7 @@ public final class FakeNode {
     private final AtomicInteger sessionRequests = new AtomicInteger();
     private volatile ByteString lastKey = ByteString.EMPTY;
     private volatile long lastTtlMillis;
+    private volatile Consistency lastPutLevel = Consistency.CONSISTENCY_UNSPECIFIED;
     private final Queue<io.kvcluster.proto.kv.Replication> replications = new ConcurrentLinkedQueue<>();
     private volatile boolean up = true;
     private volatile boolean reportedWarmingUp;
@@ -165,7 +173,7 @@ public final class FakeNode {
     }
 
     /** From now on, records transactions and responds to them without applying them. Returns a view of the requests. */
-    Collection<TxnRequest> recordTransactions() {
+    public Collection<TxnRequest> recordTransactions() {
         servesTransactions = true;
         return transactions;
     }
@@ -192,6 +200,12 @@ public final class FakeNode {
     /** Applies the behaviour to every key request except single gets, which are served normally. */
     void alwaysWrites(Behaviour one) {
         behaviour = () -> one;
+        behaviourAppliesToGets = false;
+    }
+
+    /** Like {@link #script}, but serves single gets normally. */
+    public void scriptWrites(Behaviour... behaviours) {
+        script(behaviours);
         behaviourAppliesToGets = false;
     }
 
@@ -229,6 +243,10 @@ public final class FakeNode {
     /** Returns the TTL of the most recent put. */
     public long lastTtlMillis() {
         return lastTtlMillis;
+    }
+
+    public Consistency lastPutLevel() {
+        return lastPutLevel;
     }
 
     /** Sets the address that this node reports for itself. Other nodes still report its real address. */
@@ -300,6 +318,7 @@ public final class FakeNode {
         for (FakeNode replica : owner.replicasOf(key)) {
             value.ifPresentOrElse(
                     bytes -> replica.map.put(key, new Stored(bytes, version)), () -> replica.map.remove(key));
+            replica.lastWrites.put(key, version);
         }
         return WriteResponse.newBuilder()
                 .setVersion(version)
@@ -351,6 +370,11 @@ public final class FakeNode {
                 var _ = work.get();
                 observer.onError(error(code, reason));
             }
+            case Behaviour.ApplyAndLose(Runnable action) -> {
+                var _ = work.get();
+                action.run();
+                observer.onError(error(Status.Code.UNKNOWN, Reason.PEER_LOST));
+            }
             case Behaviour.FailWithPlainStatus(Status status) -> observer.onError(status.asException());
             case Behaviour.ServeAfter(CompletableFuture<?> signal) -> {
                 var _ = signal.thenRun(() -> respond(observer, work.get()));
@@ -395,10 +419,15 @@ public final class FakeNode {
     private final class Kv extends KvServiceGrpc.KvServiceImplBase {
         @Override
         public void get(GetRequest request, StreamObserver<GetResponse> observer) {
-            serve(
-                    observer,
-                    behaviourAppliesToGets ? behaviour.get() : SERVE,
-                    () -> read(request.getKey(), request.getConsistency(), request.getRingEpoch()));
+            Behaviour next = behaviourAppliesToGets ? behaviour.get() : SERVE;
+            Long deleted = version(request.getKey()) == 0 ? lastWrites.get(request.getKey()) : null;
+            if (next.equals(SERVE) && deleted != null) {
+                requests.incrementAndGet();
+                byte[] context = ByteString.copyFromUtf8("context-" + deleted).toByteArray();
+                observer.onError(error(Status.Code.NOT_FOUND, Reason.NOT_FOUND, Map.of("context", Base64.getUrlEncoder().encodeToString(context))));
+                return;
+            }
+            serve(observer, next, () -> read(request.getKey(), request.getConsistency(), request.getRingEpoch()));
         }
 
         @Override
@@ -407,6 +436,7 @@ public final class FakeNode {
             lastKey = request.getKey();
             recordReplication(request.getReplication());
             lastTtlMillis = request.getTtlMillis();
+            lastPutLevel = request.getConsistency();
             if (!checkCondition(
                     request.hasIfVersion(),
                     request.getIfVersion(),
@@ -551,9 +581,11 @@ public final class FakeNode {
                             boolean unknown = status.getCode() == Code.UNKNOWN_VALUE
                                     || status.getCode() == Code.DEADLINE_EXCEEDED_VALUE;
                             long version = Long.parseLong(infoIn(status).getMetadataOrDefault("version", "0"));
+                            byte[] context = Base64.getUrlDecoder().decode(infoIn(status).getMetadataOrDefault("context", ""));
                             answers.onNext(SessionAnswers.newBuilder()
                                     .addAnswers(answer.setFailure(failure(reason, !unknown).toBuilder()
                                             .setVersion(version)
+                                            .setContext(ByteString.copyFrom(context))
                                             .setLeader(infoIn(status).getMetadataOrDefault("leader", ""))))
                                     .build());
                         }
@@ -675,7 +707,7 @@ public final class FakeNode {
                     applyOperation(operation, request);
                     yield result.setFailure(failure(reason, false)).build();
                 }
-                case Behaviour.Serve _, Behaviour.FailWithPlainStatus _, Behaviour.Hang _, Behaviour.ServeAfter _ ->
+                case Behaviour.Serve _, Behaviour.FailWithPlainStatus _, Behaviour.Hang _, Behaviour.ServeAfter _, Behaviour.ApplyAndLose _ ->
                     applyOperation(operation, request);
             };
         }

@@ -1,11 +1,10 @@
 package io.kvcluster.client.bulk;
 
+import io.kvcluster.client.RequestOptions;
+import io.kvcluster.client.Level;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.Txn;
-import io.kvcluster.client.TxnOutcome;
-import io.kvcluster.client.ValueType;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.client.records.RecordSource;
@@ -124,7 +123,7 @@ public final class Importer {
     }
 
     private void begin(RecordWrite record) {
-        ByteString key = record.entry.key();
+        ByteString key = record.write.entry().key();
         CompletableFuture<Void> before = lastWriteByKey.getOrDefault(key, CompletableFuture.completedFuture(null));
         CompletableFuture<Void> write = before.thenCompose(_ -> record.put());
         lastWriteByKey.put(key, write);
@@ -151,7 +150,7 @@ public final class Importer {
     /** The write of one record, including its retries. */
     private final class RecordWrite {
         private final Iterator<Entry> remaining;
-        private volatile Entry entry;
+        private volatile RepeatablePut write;
         private final long line;
         private final long deadlineNanos =
                 System.nanoTime() + options.giveUpAfter().toNanos();
@@ -160,44 +159,28 @@ public final class Importer {
 
         RecordWrite(List<Entry> values, long line) {
             this.remaining = values.iterator();
-            this.entry = remaining.next();
+            this.write = nextWrite();
             this.line = line;
         }
 
         CompletableFuture<Void> put() {
-            Entry next = entry;
-            if (next.type() != ValueType.STRING) {
-                var _ = putTyped(next).thenAccept(this::onOutcome);
-                return completion;
+            RequestOptions request = options.request();
+            if (request.level() == Level.DEFAULT) {
+                request = request.at(Levels.atLeastQuorum(client.ring()));
             }
-            next.expiresAt()
-                    .map(time -> client.putUntilAsync(next.key(), next.value(), time, options.request()))
-                    .orElseGet(() -> client.putAsync(
-                            next.key(), next.value(), options.request().lasting(next.ttl())))
-                    .thenAccept(this::onOutcome);
+            var _ = write.attempt(request).thenAccept(this::onOutcome);
             return completion;
         }
 
-        /** Only a transaction can write a hash or a set. An earlier release rejects it, instead of storing a string. */
-        private CompletableFuture<WriteOutcome> putTyped(Entry typed) {
-            Txn.Builder txn = typed.expiresAt()
-                    .map(time -> Txn.builder().putUntil(typed.key(), typed.type(), typed.value(), time))
-                    .orElseGet(() -> Txn.builder().put(typed.key(), typed.type(), typed.value(), typed.ttl()));
-            return client.txnAsync(txn.build(), options.request()).thenApply(outcome -> switch (outcome) {
-                case TxnOutcome.Applied applied ->
-                    new WriteOutcome.Applied(applied.version(), ByteString.EMPTY, applied.servedBy());
-                case TxnOutcome.NotApplied refused ->
-                    new WriteOutcome.NotApplied(refused.reason(), refused.message(), refused.retryable());
-                case TxnOutcome.Unknown unknown -> new WriteOutcome.Unknown(unknown.reason(), unknown.message());
-                case TxnOutcome.Mismatch _ -> throw new IllegalStateException("a put has no condition");
-            });
+        private RepeatablePut nextWrite() {
+            return new RepeatablePut(client, remaining.next(), options.retryUnknown());
         }
 
         private void onOutcome(WriteOutcome outcome) {
             switch (outcome) {
                 case WriteOutcome.Applied _
                 when remaining.hasNext() -> {
-                    entry = remaining.next();
+                    write = nextWrite();
                     var _ = put();
                 }
                 case WriteOutcome.Applied applied -> acknowledged(applied);
@@ -209,7 +192,7 @@ public final class Importer {
                 }
                 case WriteOutcome.Unknown lost -> {
                     unknown = lost;
-                    retryOrFail(options.retryUnknown(), lost);
+                    retryOrFail(write.isRepeatable(), lost);
                 }
             }
         }
@@ -228,6 +211,7 @@ public final class Importer {
         }
 
         private void acknowledged(WriteOutcome.Applied applied) {
+            Entry entry = write.entry();
             try {
                 log.acknowledged(entry, applied.version(), System.currentTimeMillis());
                 progress.acknowledged.increment();
@@ -243,6 +227,7 @@ public final class Importer {
          * Fails the record. If any attempt had an unknown outcome, so does the record, regardless of later attempts.
          */
         private void fail(WriteOutcome last) {
+            Entry entry = write.entry();
             WriteOutcome.Unknown lost = unknown;
             if (problems.size() < MAX_PROBLEMS) {
                 problems.add(new Problem(line, entry.key(), lost == null ? last : lost));

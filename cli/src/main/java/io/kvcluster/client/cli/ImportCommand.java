@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
             "",
             "A regular file is validated before the first write, and rejected if any record is invalid. If a key occurs several times, the last record wins.",
             "",
-            "A write that is not applied because a node is down or overloaded is retried until --give-up-after has passed. Writes with an unknown outcome are also retried. This is safe unless another client writes the same keys; in that case, use --no-retry-unknown."
+            "A write that is not applied because a node is down or overloaded is retried until --give-up-after has passed. A write with an unknown outcome is retried only if no other client has changed its key since."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ImportCommand implements Callable<Integer> {
@@ -92,8 +92,8 @@ final class ImportCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--consistency"},
             paramLabel = "LEVEL",
-            defaultValue = "quorum",
-            description = "Consistency level of the writes. Default: ${DEFAULT-VALUE}.")
+            defaultValue = "default",
+            description = "Consistency level of the writes. Default: the cluster's default level, but at least quorum.")
     private Level level;
 
     @Mixin
@@ -128,7 +128,7 @@ final class ImportCommand implements Callable<Integer> {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Retry writes whose outcome is unknown. Default: enabled.")
+            description = "Retry writes whose outcome is unknown. For this, each key is read before it is written. Default: enabled.")
     private boolean retryUnknown;
 
     @Override
@@ -268,6 +268,8 @@ final class ImportCommand implements Callable<Integer> {
             if (client.nodes(connection.timeout()) instanceof KvClient.Answer.Failed<?>(String reason, String message)
                     && reason.equals(ClientReason.NODE_UNREACHABLE.name())) {
                 warn(connection.unreachable(message, reason) + "\nEach record is retried until --give-up-after.");
+            } else if (level == Level.DEFAULT) {
+                var _ = client.awaitRing(connection.timeout()); // It names the default level.
             }
             Importer importer = new Importer(client, source, options, log, survey);
             long begin = System.nanoTime();

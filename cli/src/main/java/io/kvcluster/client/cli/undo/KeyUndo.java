@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli.undo;
 
+import io.kvcluster.client.bulk.KeyState;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
@@ -25,21 +26,26 @@ import org.jspecify.annotations.Nullable;
  * Compares one key with its earlier state, and writes that state back. Thread-safe.
  *
  * <p><b>Must</b>: a write is conditional on the version that was compared, so that it cannot replace a concurrent write.
+ * After an unknown outcome, it is repeated only if the key is unchanged.
  *
  * @param undone the differences to undo; empty for a preview
  */
 record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Difference> undone) {
     private static final Duration MAX_RETRY = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 200;
-    private static final Set<String> WITHOUT_CONDITIONS =
-            Set.of(Reason.MULTI_WRITER_KEY.name(), Reason.NEEDS_LAST_WRITER_WINS.name());
 
-    private record Failure(String reason, String message, boolean retryable) {}
+    /** @param unknown whether a write may have been applied */
+    private record Failure(String reason, String message, boolean retryable, boolean unknown) {
+        Failure(String reason, String message, boolean retryable) {
+            this(reason, message, retryable, false);
+        }
+    }
 
     /** Returns the difference that was found, and undone if it is among {@link #undone}. Blocks. */
     Difference run(ByteString key, List<Sibling> earlier) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + MAX_RETRY.toNanos();
         Difference attempted = null;
+        KeyState beforeUnknownWrite = null;
         while (true) {
             Reading current = client.read(key, options);
             Failure failure;
@@ -53,11 +59,17 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
                     boolean equal = difference == Difference.UNCHANGED || difference == Difference.ABSENT;
                     return attempted != null && equal ? attempted : difference;
                 }
+                KeyState state = KeyState.of(current.outcome());
+                if (beforeUnknownWrite != null && !beforeUnknownWrite.equals(state)) {
+                    throw new IOException("key " + KeyText.abbreviated(key)
+                            + ": its undo has an unknown outcome, and was not repeated because the key has changed since. Check its value");
+                }
                 attempted = difference;
                 failure = write(key, Difference.liveAt(now, earlier), current.outcome());
                 if (failure == null) {
                     return difference;
                 }
+                beforeUnknownWrite = failure.unknown() ? state : beforeUnknownWrite;
             }
             if (!failure.retryable()
                     || failure.reason().equals(Reason.DISK_FULL.name())
@@ -71,7 +83,7 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
 
     /** @param values empty to delete the key */
     private @Nullable Failure write(ByteString key, List<Sibling> values, GetOutcome current) {
-        Txn.Builder txn = Txn.builder().ifVersion(key, current instanceof GetOutcome.Found found ? found.version() : 0);
+        Txn.Builder txn = Txn.builder().ifVersion(key, KeyState.of(current).version());
         if (values.isEmpty()) {
             txn.delete(key);
         } else {
@@ -86,9 +98,9 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
         return switch (client.txn(txn.build(), options)) {
             case TxnOutcome.Applied _ -> null;
             case TxnOutcome.Mismatch _ -> new Failure(Reason.CONDITION_FAILED.name(), "it keeps changing", true);
-            case TxnOutcome.Unknown lost -> new Failure(lost.reason(), lost.message(), true);
+            case TxnOutcome.Unknown lost -> new Failure(lost.reason(), lost.message(), true, true);
             case TxnOutcome.NotApplied refused ->
-                WITHOUT_CONDITIONS.contains(refused.reason())
+                KeyState.forbidsConditions(refused.reason())
                         ? writeAfter(key, values, current)
                         : new Failure(refused.reason(), refused.message(), refused.retryable());
         };
@@ -96,10 +108,7 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
 
     /** Writes with the context of the read. If the cluster keeps siblings, a concurrent write becomes one. */
     private @Nullable Failure writeAfter(ByteString key, List<Sibling> values, GetOutcome current) {
-        RequestOptions after = options.after(
-                current instanceof GetOutcome.Found found
-                        ? found.context()
-                        : ((GetOutcome.NotFound) current).context());
+        RequestOptions after = options.after(KeyState.of(current).context());
         if (values.isEmpty()) {
             return failureOf(client.delete(key, after));
         }
@@ -125,7 +134,7 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
             case WriteOutcome.Applied _ -> null;
             case WriteOutcome.NotApplied refused ->
                 new Failure(refused.reason(), refused.message(), refused.retryable());
-            case WriteOutcome.Unknown lost -> new Failure(lost.reason(), lost.message(), true);
+            case WriteOutcome.Unknown lost -> new Failure(lost.reason(), lost.message(), true, true);
         };
     }
 }

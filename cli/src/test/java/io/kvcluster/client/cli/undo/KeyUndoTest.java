@@ -1,0 +1,48 @@
+package io.kvcluster.client.cli.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.kvcluster.client.FakeCluster;
+import io.kvcluster.client.FakeNode.Behaviour;
+import io.kvcluster.client.KvClient;
+import io.kvcluster.client.KvClientConfig;
+import io.kvcluster.client.RequestOptions;
+import io.kvcluster.proto.kv.Reason;
+import io.kvcluster.proto.kv.Sibling;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class KeyUndoTest {
+    @Test
+    void aWriteWithAnUnknownOutcomeIsRepeatedIfTheKeyIsUnchanged() throws Exception {
+        assertThat(undoWithLostResponse(false)).isEqualTo(Difference.DELETED);
+    }
+
+    @Test
+    void aWriteWithAnUnknownOutcomeIsNotRepeatedOverAnotherClientsDelete() {
+        assertThatThrownBy(() -> undoWithLostResponse(true))
+                .hasMessageContaining("was not repeated because the key has changed since");
+    }
+
+    private static Difference undoWithLostResponse(boolean deletedAgain) throws IOException, InterruptedException {
+        try (FakeCluster cluster = FakeCluster.onLoopback(1);
+                KvClient client = KvClient.connect(KvClientConfig.of(cluster.seed(0)))) {
+            cluster.node(0).recordTransactions();
+            // The refusal ends the client's own resends, which have a receipt.
+            cluster.node(0).scriptWrites(
+                    new Behaviour.ApplyAndLose(() -> cluster.write(deletedAgain ? "k" : "other", "")),
+                    new Behaviour.Refuse(Status.Code.FAILED_PRECONDITION, Reason.NOT_BUILT));
+            Sibling earlier = Sibling.newBuilder().setValue(ByteString.copyFromUtf8("v")).setVersion(1).build();
+            RequestOptions options = RequestOptions.DEFAULT.within(Duration.ofMinutes(1));
+            return new KeyUndo(client, options, Instant.now(), Set.of(Difference.DELETED))
+                    .run(ByteString.copyFromUtf8("k"), List.of(earlier));
+        }
+    }
+}
