@@ -1,12 +1,12 @@
 package io.kvcluster.client;
 
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.nio.file.Path;
-import java.io.IOException;
-import io.kvcluster.security.MountedFiles;
 import io.kvcluster.security.Credentials;
+import io.kvcluster.security.MountedFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The network address of a server.

@@ -66,8 +66,7 @@ final class CredentialFiles {
             String problem = String.valueOf(e.getMessage());
             if (!problem.equals(reportedProblem)) {
                 reportedProblem = problem;
-                LOG.warn(
-                        "cannot reload the credentials in {}; the previous ones remain in use: {}", place, problem);
+                LOG.warn("cannot reload the credentials in {}; the previous ones remain in use: {}", place, problem);
             }
             return Optional.empty();
         }

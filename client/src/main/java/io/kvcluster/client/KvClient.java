@@ -1,6 +1,5 @@
 package io.kvcluster.client;
 
-import io.kvcluster.security.Credentials;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -18,6 +17,7 @@ import io.kvcluster.proto.kv.ListKeysResponse;
 import io.kvcluster.proto.kv.PutRequest;
 import io.kvcluster.proto.kv.WriteResponse;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.security.Credentials;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -84,8 +84,10 @@ public record KvClientConfig(
      */
     public static KvClientConfig fromCredentials(Path directory) {
         Address server = Address.inCredentials(directory)
-                .orElseThrow(() -> new IllegalArgumentException(directory
-                        + " must have the files host and port; add them, or use KvClientConfig.of and withCredentials"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                directory
+                                        + " must have the files host and port; add them, or use KvClientConfig.of and withCredentials"));
         return of(server).withCredentials(directory);
     }
 

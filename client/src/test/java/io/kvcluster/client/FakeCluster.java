@@ -1,6 +1,5 @@
 package io.kvcluster.client;
 
-import io.kvcluster.proto.kv.Consistency;
 import com.google.protobuf.ByteString;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
@@ -9,6 +8,7 @@ import io.grpc.ServerBuilder;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.kvcluster.proto.kv.Consistency;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Loading;
 import io.kvcluster.proto.ring.Member;

@@ -1,6 +1,5 @@
 package io.kvcluster.client;
 
-import java.util.Base64;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Int32Value;
@@ -53,6 +52,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -424,7 +424,10 @@ public final class FakeNode {
             if (next.equals(SERVE) && deleted != null) {
                 requests.incrementAndGet();
                 byte[] context = ByteString.copyFromUtf8("context-" + deleted).toByteArray();
-                observer.onError(error(Status.Code.NOT_FOUND, Reason.NOT_FOUND, Map.of("context", Base64.getUrlEncoder().encodeToString(context))));
+                observer.onError(error(
+                        Status.Code.NOT_FOUND,
+                        Reason.NOT_FOUND,
+                        Map.of("context", Base64.getUrlEncoder().encodeToString(context))));
                 return;
             }
             serve(observer, next, () -> read(request.getKey(), request.getConsistency(), request.getRingEpoch()));
@@ -581,7 +584,8 @@ public final class FakeNode {
                             boolean unknown = status.getCode() == Code.UNKNOWN_VALUE
                                     || status.getCode() == Code.DEADLINE_EXCEEDED_VALUE;
                             long version = Long.parseLong(infoIn(status).getMetadataOrDefault("version", "0"));
-                            byte[] context = Base64.getUrlDecoder().decode(infoIn(status).getMetadataOrDefault("context", ""));
+                            byte[] context =
+                                    Base64.getUrlDecoder().decode(infoIn(status).getMetadataOrDefault("context", ""));
                             answers.onNext(SessionAnswers.newBuilder()
                                     .addAnswers(answer.setFailure(failure(reason, !unknown).toBuilder()
                                             .setVersion(version)
@@ -707,8 +711,11 @@ public final class FakeNode {
                     applyOperation(operation, request);
                     yield result.setFailure(failure(reason, false)).build();
                 }
-                case Behaviour.Serve _, Behaviour.FailWithPlainStatus _, Behaviour.Hang _, Behaviour.ServeAfter _, Behaviour.ApplyAndLose _ ->
-                    applyOperation(operation, request);
+                case Behaviour.Serve _,
+                        Behaviour.FailWithPlainStatus _,
+                        Behaviour.Hang _,
+                        Behaviour.ServeAfter _,
+                        Behaviour.ApplyAndLose _ -> applyOperation(operation, request);
             };
         }
 

@@ -1,12 +1,12 @@
 package io.kvcluster.client.bulk;
 
-import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.records.Entry;
+import io.kvcluster.client.records.Escapes;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;

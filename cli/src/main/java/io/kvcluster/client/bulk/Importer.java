@@ -1,10 +1,10 @@
 package io.kvcluster.client.bulk;
 
-import io.kvcluster.client.RequestOptions;
-import io.kvcluster.client.Level;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.KvClient;
+import io.kvcluster.client.Level;
+import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.client.records.RecordSource;

@@ -1,12 +1,12 @@
 package io.kvcluster.client.bulk;
 
-import java.util.regex.Pattern;
-import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.ValueType;
+import io.kvcluster.client.records.Escapes;
 import java.util.Base64;
+import java.util.regex.Pattern;
 
 /** Converts keys and values to text: UTF-8 if valid, otherwise base64 with a marker. */
 public final class KeyText {

@@ -86,7 +86,8 @@ final class RepeatablePut {
                     unknown.reason(), unknown.message() + "; it was not repeated, because the key has changed since"));
         }
         return write(options, OptionalLong.of(state.version())).thenCompose(outcome -> {
-            if (!(outcome instanceof WriteOutcome.NotApplied refused) || !KeyState.forbidsConditions(refused.reason())) {
+            if (!(outcome instanceof WriteOutcome.NotApplied refused)
+                    || !KeyState.forbidsConditions(refused.reason())) {
                 return CompletableFuture.completedFuture(outcome);
             }
             return !unchanged && current.outcome() instanceof GetOutcome.Found found

@@ -79,7 +79,10 @@ final class ExportCommand implements Callable<Integer> {
                                 + (file.equals("-") ? "standard output" : file)
                                 + (file.equals("-")
                                         ? ""
-                                        : "; resume with: " + connection.command("export", "--resume " + file + " --consistency " + level.label())),
+                                        : "; resume with: "
+                                                + connection.command(
+                                                        "export",
+                                                        "--resume " + file + " --consistency " + level.label())),
                         e);
             }
             report(exporter, begin);

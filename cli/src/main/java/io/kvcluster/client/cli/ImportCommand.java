@@ -1,6 +1,5 @@
 package io.kvcluster.client.cli;
 
-import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.ClientReason;
@@ -18,6 +17,7 @@ import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ProgressLine;
 import io.kvcluster.client.cli.common.ReplicationOption;
 import io.kvcluster.client.cli.common.Units;
+import io.kvcluster.client.records.Escapes;
 import io.kvcluster.client.records.RecordSource;
 import io.kvcluster.client.redis.RedisRecords;
 import io.kvcluster.client.redis.RedisServer;
@@ -128,7 +128,8 @@ final class ImportCommand implements Callable<Integer> {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Retry writes whose outcome is unknown. For this, each key is read before it is written. Default: enabled.")
+            description =
+                    "Retry writes whose outcome is unknown. For this, each key is read before it is written. Default: enabled.")
     private boolean retryUnknown;
 
     @Override
@@ -389,7 +390,8 @@ final class ImportCommand implements Callable<Integer> {
 
     private void printNextStep(ImportProgress progress) {
         if (progress.failed() + progress.unknown() > 0 && acked != null) {
-            output.hint("To retry the remaining records: " + connection.command("import", "--resume --acked " + acked + " …"));
+            output.hint("To retry the remaining records: "
+                    + connection.command("import", "--resume --acked " + acked + " …"));
         } else if (acked != null) {
             output.hint("To verify the import: " + connection.command("verify", "--acked " + acked));
         } else if (progress.acknowledged() > 0) {

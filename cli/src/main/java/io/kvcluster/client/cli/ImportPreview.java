@@ -1,6 +1,5 @@
 package io.kvcluster.client.cli;
 
-import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvcluster.client.bulk.KeyText;
@@ -8,6 +7,7 @@ import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.records.Entry;
+import io.kvcluster.client.records.Escapes;
 import io.kvcluster.client.records.RecordSource;
 import java.io.IOException;
 import java.time.Instant;
@@ -56,7 +56,8 @@ final class ImportPreview {
         }
         output.result(json, out -> {
             table.print(out);
-            out.println(Units.count(records, "record") + ", read as " + Escapes.document(form) + ". Nothing was stored.");
+            out.println(
+                    Units.count(records, "record") + ", read as " + Escapes.document(form) + ". Nothing was stored.");
         });
         if (expired > 0) {
             output.error("warning: the import would skip " + Units.count(expired, "expired record"));

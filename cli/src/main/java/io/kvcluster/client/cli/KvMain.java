@@ -1,9 +1,8 @@
 package io.kvcluster.client.cli;
 
-import io.kvcluster.client.records.Escapes;
-import java.util.Objects;
 import io.kvcluster.client.cli.common.BinaryOutput;
 import io.kvcluster.client.cli.common.ExitCode;
+import io.kvcluster.client.records.Escapes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -11,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -123,7 +123,10 @@ public final class KvMain implements Runnable, BinaryOutput {
         int code;
         try {
             code = kv.execute(
-                    plugin ? PluginArguments.apply(Objects.requireNonNull(kv.getSubcommands().get(args[0])), args) : args);
+                    plugin
+                            ? PluginArguments.apply(
+                                    Objects.requireNonNull(kv.getSubcommands().get(args[0])), args)
+                            : args);
         } catch (ParameterException e) {
             code = usage(e, plugin);
         }

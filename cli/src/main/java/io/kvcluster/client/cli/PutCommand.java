@@ -1,6 +1,5 @@
 package io.kvcluster.client.cli;
 
-import io.kvcluster.client.cli.common.Units;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.Condition;
 import io.kvcluster.client.KvClient;
@@ -10,6 +9,7 @@ import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ReplicationOption;
+import io.kvcluster.client.cli.common.Units;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

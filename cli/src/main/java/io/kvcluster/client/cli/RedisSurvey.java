@@ -1,6 +1,5 @@
 package io.kvcluster.client.cli;
 
-import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -9,6 +8,7 @@ import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.client.records.Entry;
+import io.kvcluster.client.records.Escapes;
 import io.kvcluster.client.redis.RedisRecords;
 import io.kvcluster.client.redis.RedisServer;
 import io.kvcluster.client.redis.RedisUsage;

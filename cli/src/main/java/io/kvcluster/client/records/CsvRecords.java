@@ -135,9 +135,11 @@ final class CsvRecords implements RecordSource {
         for (int i = 0; i < cells.size(); i++) {
             String name = i < header.size() ? header.get(i) : "";
             if (name.isEmpty() && !cells.get(i).isEmpty()) {
-                throw members.error(RecordFields.abbreviate(new RecordFields.Field(RecordFields.Kind.TEXT, cells.get(i))) + " is in column " + (i + 1)
-                        + ", which has no name in the header (line " + headerLine
-                        + "). Quote values that contain the separator");
+                throw members.error(
+                        RecordFields.abbreviate(new RecordFields.Field(RecordFields.Kind.TEXT, cells.get(i)))
+                                + " is in column " + (i + 1)
+                                + ", which has no name in the header (line " + headerLine
+                                + "). Quote values that contain the separator");
             }
             boolean present =
                     name.equals("key") || name.equals("value") || !cells.get(i).isEmpty();

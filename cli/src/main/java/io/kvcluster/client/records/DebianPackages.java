@@ -89,7 +89,8 @@ final class DebianPackages implements RecordSource {
                                 + text.substring(0, Math.min(60, text.length())));
             }
             if (bytes.size() + line.length > MAX_STANZA_BYTES) {
-                throw new IOException("line " + firstLine + ": the stanza is longer than " + MAX_STANZA_BYTES + " bytes");
+                throw new IOException(
+                        "line " + firstLine + ": the stanza is longer than " + MAX_STANZA_BYTES + " bytes");
             }
             bytes.writeBytes(line);
             bytes.write('\n');

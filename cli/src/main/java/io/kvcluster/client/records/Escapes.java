@@ -26,7 +26,9 @@ public final class Escapes {
         int copied = 0;
         for (int i = 0; i < text.length(); i++) {
             if (isUnsafe(text.charAt(i))) {
-                escaped.append(text, copied, i).append("\\u").append(HexFormat.of().toHexDigits(text.charAt(i)));
+                escaped.append(text, copied, i)
+                        .append("\\u")
+                        .append(HexFormat.of().toHexDigits(text.charAt(i)));
                 copied = i + 1;
             }
         }

@@ -34,7 +34,8 @@ public final class Operations {
                 BatchItem item = item(next.get());
                 bytes += size(item);
                 if (bytes > MAX_BYTES) {
-                    throw next.get().error("the batch has more than " + MAX_BYTES + " bytes; split it, or use kv import");
+                    throw next.get()
+                            .error("the batch has more than " + MAX_BYTES + " bytes; split it, or use kv import");
                 }
                 items.add(item);
             }

@@ -61,7 +61,10 @@ class EscapedOutputTest {
                 List.of("import", "--dry-run", record),
                 List.of("import", invalid))) {
             Kv kv = run(command.toArray(String[]::new));
-            assertThat(kv.out() + kv.err()).as(command.getFirst()).contains(SHOWN).doesNotContain("\nforged");
+            assertThat(kv.out() + kv.err())
+                    .as(command.getFirst())
+                    .contains(SHOWN)
+                    .doesNotContain("\nforged");
             assertHarmless(kv.out() + kv.err());
         }
         assertHarmless(run("keys", "a", TEXT).err());
@@ -82,7 +85,8 @@ class EscapedOutputTest {
                 run("get", TEXT, "-o", "yaml").out(),
                 run("get", "--prefix", "a", "-o", "yaml").out())) {
             assertHarmless(yaml);
-            assertThat(new YAMLMapper().readTree(yaml).findValuesAsText("value")).containsExactly(TEXT);
+            assertThat(new YAMLMapper().readTree(yaml).findValuesAsText("value"))
+                    .containsExactly(TEXT);
         }
     }
 
@@ -105,7 +109,8 @@ class EscapedOutputTest {
     }
 
     private String file(Object json) throws IOException {
-        return Files.writeString(Files.createTempFile(directory, "", ".json"), json.toString()).toString();
+        return Files.writeString(Files.createTempFile(directory, "", ".json"), json.toString())
+                .toString();
     }
 
     private Kv run(String... arguments) {

@@ -3,9 +3,6 @@ package io.kvcluster.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.stream.IntStream;
-import java.time.Duration;
-import java.net.Socket;
 import com.sun.net.httpserver.HttpServer;
 import io.kvcluster.client.FakeAccess;
 import io.kvcluster.client.FakeCluster;
@@ -14,16 +11,19 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +49,9 @@ class KubectlPluginTest {
     @BeforeEach
     void install() throws IOException {
         // The addresses that the nodes advertise are unreachable from outside the cluster.
-        List<Integer> ports = IntStream.range(0, cluster.nodes().size()).mapToObj(node -> cluster.seed(node).port()).toList();
+        List<Integer> ports = IntStream.range(0, cluster.nodes().size())
+                .mapToObj(node -> cluster.seed(node).port())
+                .toList();
         for (int node = 0; node < ports.size(); node++) {
             Socket closed = new Socket();
             closedPorts.add(closed);
@@ -100,8 +102,7 @@ class KubectlPluginTest {
                     echo "Forwarding from 127.0.0.1:$port -> 50051"
                     exec sleep 600 ;;
                 esac
-                """.formatted(
-                directory, forwards));
+                """.formatted(directory, forwards));
     }
 
     @AfterEach
@@ -143,7 +144,9 @@ class KubectlPluginTest {
                 .redirectOutput(read.toFile());
         assertThat(get.start().waitFor()).isZero();
         assertThat(read).hasBinaryContent(value);
-        assertThat(run("get", "shop", "missing", "--detailed-exit-codes", "--timeout=60s").code()).isEqualTo(4);
+        assertThat(run("get", "shop", "missing", "--detailed-exit-codes", "--timeout=60s")
+                        .code())
+                .isEqualTo(4);
 
         assertThat(directory.resolve("asked"))
                 .content()
@@ -168,9 +171,11 @@ class KubectlPluginTest {
     void aWatchMovesToAnotherPodAndItsTunnelEndsWithSigkill() throws Exception {
         Process watch = plugin("watch", "shop", "k", "--timeout=60s").redirectOutput(directory.resolve("out").toFile()).start();
         try {
-            await().atMost(PATIENCE).until(() -> Files.readString(directory.resolve("out")).contains("synced"));
+            await().atMost(PATIENCE)
+                    .until(() -> Files.readString(directory.resolve("out")).contains("synced"));
             cluster.kill(0);
-            await().atMost(PATIENCE).until(() -> Files.readString(directory.resolve("out")).contains("reconnected"));
+            await().atMost(PATIENCE)
+                    .until(() -> Files.readString(directory.resolve("out")).contains("reconnected"));
             assertThat(directory.resolve("asked")).content().contains("pod/fake-0", "pod/fake-1");
             assertThat(runningForwards()).isNotEmpty();
         } finally {
@@ -182,7 +187,19 @@ class KubectlPluginTest {
     @Test
     void lockLeavesItsCommandTheOptionsAndVariables() throws Exception {
         environment.put("cluster", "mine");
-        Run lock = run("lock", "shop", "--ttl", "1m", "--timeout=60s", "job", "sh", "-c", "echo $cluster $1 $2; exit 7", "sh", "-n", "x");
+        Run lock = run(
+                "lock",
+                "shop",
+                "--ttl",
+                "1m",
+                "--timeout=60s",
+                "job",
+                "sh",
+                "-c",
+                "echo $cluster $1 $2; exit 7",
+                "sh",
+                "-n",
+                "x");
         assertThat(lock).isEqualTo(new Run(7, "mine -n x\n"));
         assertThat(run("lock", "nope", "job", "true").code()).isEqualTo(125);
     }
@@ -199,12 +216,14 @@ class KubectlPluginTest {
     }
 
     private void listPods(String... ready) throws IOException {
-        Files.writeString(directory.resolve("pods"), IntStream.range(0, ready.length)
-                .mapToObj(node -> """
+        Files.writeString(
+                directory.resolve("pods"),
+                IntStream.range(0, ready.length)
+                        .mapToObj(node -> """
                         {"metadata": {"name": "fake-%d"},
                          "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}]}}
                         """.formatted(node, ready[node]))
-                .collect(Collectors.joining(",", "{\"items\": [", "]}")));
+                        .collect(Collectors.joining(",", "{\"items\": [", "]}")));
     }
 
     private List<ProcessHandle> runningForwards() throws IOException {
@@ -274,7 +293,9 @@ class KubectlPluginTest {
         cluster.close();
         cluster = FakeCluster.protectedBy(access, 2);
         install();
-        Files.writeString(directory.resolve("status"), "\"security\": {\"clientAuth\": \"Required\"}, \"binding\": {\"name\": \"shop-app\"}");
+        Files.writeString(
+                directory.resolve("status"),
+                "\"security\": {\"clientAuth\": \"Required\"}, \"binding\": {\"name\": \"shop-app\"}");
     }
 
     @Test

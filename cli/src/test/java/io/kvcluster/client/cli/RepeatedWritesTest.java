@@ -86,7 +86,10 @@ class RepeatedWritesTest {
     }
 
     private Kv importRecord() throws IOException {
-        return run("import", Files.writeString(directory.resolve("in"), "key,value\nk,imported\n").toString());
+        return run(
+                "import",
+                Files.writeString(directory.resolve("in"), "key,value\nk,imported\n")
+                        .toString());
     }
 
     private Kv run(String command, String argument) {

@@ -20,15 +20,21 @@ class OversizedInputTest {
     @Test
     void csvRow() {
         assertRejected(input("key,value\na,b", 100_000, _ -> ","), "line 2: the row has more than 65536 cells");
-        assertRejected(input("key,value\na,b", 20, _ -> "," + MEBIBYTE), "line 2: the row has more than 16777216 characters");
+        assertRejected(
+                input("key,value\na,b", 20, _ -> "," + MEBIBYTE), "line 2: the row has more than 16777216 characters");
     }
 
     @Test
     void jsonRecord() {
         String start = RECORD + "{\"key\":\"a\"";
-        assertRejected(input(start + ",\"siblings\":[", 1100, _ -> "{},".repeat(500)), "line 2: the record has more than 1048576");
-        assertRejected(input(start, 50, i -> ",\"" + i + "\":\"" + MEBIBYTE + "\""), "line 2: the record has more than 50331648");
-        assertRejected(input(start + ",\"value\":\"", 21, _ -> MEBIBYTE), "line 2: a string, a number or a name is too long");
+        assertRejected(
+                input(start + ",\"siblings\":[", 1100, _ -> "{},".repeat(500)),
+                "line 2: the record has more than 1048576");
+        assertRejected(
+                input(start, 50, i -> ",\"" + i + "\":\"" + MEBIBYTE + "\""),
+                "line 2: the record has more than 50331648");
+        assertRejected(
+                input(start + ",\"value\":\"", 21, _ -> MEBIBYTE), "line 2: a string, a number or a name is too long");
     }
 
     @Test

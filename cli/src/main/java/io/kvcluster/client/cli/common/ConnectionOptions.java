@@ -1,8 +1,5 @@
 package io.kvcluster.client.cli.common;
 
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.Address;
 import io.kvcluster.client.ClientReason;
@@ -12,12 +9,15 @@ import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -67,13 +67,15 @@ public final class ConnectionOptions {
 
     /** Returns the configuration that the options describe. It ignores a {@linkplain #use route}. */
     public KvClientConfig config() {
-        return withCredentials(KvClientConfig.of(servers().toArray(Address[]::new)).withForwards(forwards));
+        return withCredentials(
+                KvClientConfig.of(servers().toArray(Address[]::new)).withForwards(forwards));
     }
 
     private List<Address> servers() {
         return servers != null
                 ? servers
-                : List.of(credentials.directory().flatMap(Address::inCredentials).orElse(DEFAULT_SERVER));
+                : List.of(
+                        credentials.directory().flatMap(Address::inCredentials).orElse(DEFAULT_SERVER));
     }
 
     private KvClientConfig withCredentials(KvClientConfig config) {

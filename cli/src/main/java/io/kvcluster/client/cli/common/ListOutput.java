@@ -1,10 +1,10 @@
 package io.kvcluster.client.cli.common;
 
-import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvcluster.client.records.Escapes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.kvcluster.client.cli.common;
 
-import io.kvcluster.client.records.Escapes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.kvcluster.client.records.Escapes;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.Optional;
@@ -74,9 +74,7 @@ public final class Output {
         addVersionStrings(json);
         try {
             out().print(Escapes.document(
-                            format == Format.YAML
-                                    ? "---\n" + YAML.writeValueAsString(json)
-                                    : json + "\n"));
+                    format == Format.YAML ? "---\n" + YAML.writeValueAsString(json) : json + "\n"));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("failed to serialize the result", e);
         }

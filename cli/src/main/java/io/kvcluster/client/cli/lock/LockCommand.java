@@ -1,8 +1,5 @@
 package io.kvcluster.client.cli.lock;
 
-import io.kvcluster.client.records.Escapes;
-import java.util.Objects;
-import java.io.UncheckedIOException;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.KvLock;
@@ -12,11 +9,14 @@ import io.kvcluster.client.cli.common.Caller;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.NativeText;
 import io.kvcluster.client.cli.common.Remedies;
+import io.kvcluster.client.records.Escapes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
@@ -112,8 +112,8 @@ public final class LockCommand implements Callable<Integer> {
                     : client.lock(
                             key,
                             options,
-                            error -> report("still trying to acquire lock " + Escapes.field(name) + ": " + error.message() + " ["
-                                    + error.reason() + "]"));
+                            error -> report("still trying to acquire lock " + Escapes.field(name) + ": "
+                                    + error.message() + " [" + error.reason() + "]"));
             Optional<Signals.Signal> signal = signals.stopInterrupting();
             if (signal.isPresent()) {
                 if (outcome instanceof LockOutcome.Acquired(KvLock lock)) {
@@ -131,7 +131,9 @@ public final class LockCommand implements Callable<Integer> {
                                     + Remedies.of(reason, false));
             };
         } catch (UncheckedIOException noRoute) {
-            return fail(FAILED, String.valueOf(Objects.requireNonNull(noRoute.getCause()).getMessage()));
+            return fail(
+                    FAILED,
+                    String.valueOf(Objects.requireNonNull(noRoute.getCause()).getMessage()));
         }
     }
 
@@ -146,7 +148,10 @@ public final class LockCommand implements Callable<Integer> {
         try (lock;
                 Watchdog watchdog = Watchdog.start()) {
             Supervisor supervisor = new Supervisor(
-                    lock, options.validity(), watchdog, cause -> report("lost lock " + Escapes.field(name) + ": " + cause));
+                    lock,
+                    options.validity(),
+                    watchdog,
+                    cause -> report("lost lock " + Escapes.field(name) + ": " + cause));
             signals.forwardTo(supervisor::signal);
             return supervisor.run(command, environment).orElse(LOST);
         } catch (ChildProcess.StartFailure e) {

@@ -1,6 +1,5 @@
 package io.kvcluster.client.cli.undo;
 
-import io.kvcluster.client.bulk.KeyState;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
@@ -10,6 +9,7 @@ import io.kvcluster.client.Txn;
 import io.kvcluster.client.TxnOutcome;
 import io.kvcluster.client.ValueType;
 import io.kvcluster.client.WriteOutcome;
+import io.kvcluster.client.bulk.KeyState;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.proto.kv.Reason;
@@ -61,8 +61,9 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
                 }
                 KeyState state = KeyState.of(current.outcome());
                 if (beforeUnknownWrite != null && !beforeUnknownWrite.equals(state)) {
-                    throw new IOException("key " + KeyText.abbreviated(key)
-                            + ": its undo has an unknown outcome, and was not repeated because the key has changed since. Check its value");
+                    throw new IOException(
+                            "key " + KeyText.abbreviated(key)
+                                    + ": its undo has an unknown outcome, and was not repeated because the key has changed since. Check its value");
                 }
                 attempted = difference;
                 failure = write(key, Difference.liveAt(now, earlier), current.outcome());

@@ -1,9 +1,9 @@
 package io.kvcluster.client.cli.undo;
 
-import io.kvcluster.client.bulk.Levels;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.bulk.KeyText;
+import io.kvcluster.client.bulk.Levels;
 import io.kvcluster.client.cli.backup.PastTime;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
@@ -175,7 +175,8 @@ public final class UndoCommand implements Callable<Integer> {
         UndoReport report = new UndoReport(output, selected, apply);
         // The last value of a key can be from any time.
         Instant time = wantsLastValue() ? Instant.EPOCH : state.time();
-        KeyUndo keyUndo = new KeyUndo(client, connection.options(Levels.atLeastQuorum(client.ring())), time, apply ? selected : Set.of());
+        KeyUndo keyUndo = new KeyUndo(
+                client, connection.options(Levels.atLeastQuorum(client.ring())), time, apply ? selected : Set.of());
         Undo undo = new Undo(keyUndo, state.records(), report);
         try (ProgressLine _ = ProgressLine.start(output.err(), undo::progress)) {
             undo.run(state.key(), prefix);

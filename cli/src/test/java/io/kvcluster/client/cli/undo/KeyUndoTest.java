@@ -36,10 +36,14 @@ class KeyUndoTest {
                 KvClient client = KvClient.connect(KvClientConfig.of(cluster.seed(0)))) {
             cluster.node(0).recordTransactions();
             // The refusal ends the client's own resends, which have a receipt.
-            cluster.node(0).scriptWrites(
-                    new Behaviour.ApplyAndLose(() -> cluster.write(deletedAgain ? "k" : "other", "")),
-                    new Behaviour.Refuse(Status.Code.FAILED_PRECONDITION, Reason.NOT_BUILT));
-            Sibling earlier = Sibling.newBuilder().setValue(ByteString.copyFromUtf8("v")).setVersion(1).build();
+            cluster.node(0)
+                    .scriptWrites(
+                            new Behaviour.ApplyAndLose(() -> cluster.write(deletedAgain ? "k" : "other", "")),
+                            new Behaviour.Refuse(Status.Code.FAILED_PRECONDITION, Reason.NOT_BUILT));
+            Sibling earlier = Sibling.newBuilder()
+                    .setValue(ByteString.copyFromUtf8("v"))
+                    .setVersion(1)
+                    .build();
             RequestOptions options = RequestOptions.DEFAULT.within(Duration.ofMinutes(1));
             return new KeyUndo(client, options, Instant.now(), Set.of(Difference.DELETED))
                     .run(ByteString.copyFromUtf8("k"), List.of(earlier));
