@@ -45,8 +45,8 @@ class KvClientTest {
             assertThat(found.context()).isEqualTo(bytes("context-" + found.version()));
             assertThat(found.servedBy().level()).isEqualTo(Level.QUORUM);
         });
-        assertThat(client.delete(bytes("k"), QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
-        assertThat(client.get(bytes("k"), QUORUM)).isEqualTo(NOT_FOUND);
+        WriteOutcome.Applied deleted = (WriteOutcome.Applied) client.delete(bytes("k"), QUORUM);
+        assertThat(client.get(bytes("k"), QUORUM)).isEqualTo(new GetOutcome.NotFound(deleted.context()));
     }
 
     /** A node's report of its own address is ignored, so the client must not ask the same node every time. */
