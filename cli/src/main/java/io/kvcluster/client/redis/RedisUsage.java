@@ -2,6 +2,7 @@ package io.kvcluster.client.redis;
 
 import com.google.common.collect.Maps;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -75,10 +76,10 @@ public final class RedisUsage {
                     "the server has received "
                             + (commands.contains("flushall") ? "FLUSHALL" : "FLUSHDB, which needs it in database 0"));
         }
-        if (scripts || commands.contains("exec") || commands.contains("mset")) {
+        if (scripts || !Collections.disjoint(commands, Set.of("exec", "mset", "del", "unlink"))) {
             fields.put(
                     "splitLargeTransactions",
-                    "it is needed if an EXEC or MSET has more than 128 keys, or a script deletes that many");
+                    "only if an EXEC, MSET, DEL or UNLINK has more than 128 keys, or a script deletes that many, and it need not be atomic");
         }
         return fields;
     }

@@ -10,7 +10,7 @@ public record RespConfig(int port, RedisSettings settings) {
         if (!read.isSet("KV_RESP_PORT")) {
             return Optional.empty();
         }
-        String order = read.text("KV_RESP_PIPELINE_ORDER", "PerKey");
+        String order = read.text("KV_RESP_PIPELINE_ORDER", "Strict");
         if (!order.equals("PerKey") && !order.equals("Strict")) {
             read.reject("KV_RESP_PIPELINE_ORDER", "it must be PerKey or Strict");
         }

@@ -3,6 +3,9 @@ package io.kvcluster.node.warmup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The Redis commands of the workload. */
 final class RedisClient implements Client {
@@ -56,6 +59,10 @@ final class RedisClient implements Client {
         run("MGET", keys.next("string"), keys.next("count"));
         run("SET", keys.next("string"), "v", "NX", "PX", "600000");
         run("PING");
+        pipeline("GET", 4, () -> command("GET", keys.next("string")));
+        if (keys.oneIn(4)) {
+            pipeline("SET", 10, () -> command("SET", keys.next("batch"), keys.value()));
+        }
         connection.send(command("MULTI")
                 + command("INCRBY", keys.next("count"), "2")
                 + command("SET", keys.next("string"), keys.value())
@@ -75,6 +82,11 @@ final class RedisClient implements Client {
     private void run(String... arguments) throws IOException, InterruptedException {
         connection.send(command(arguments));
         skipReplies(arguments[0], 1);
+    }
+
+    private void pipeline(String name, int count, Supplier<String> command) throws IOException, InterruptedException {
+        connection.send(Stream.generate(command).limit(count).collect(Collectors.joining()));
+        skipReplies(name, count);
     }
 
     private static String command(String... arguments) {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Redis port with scripts. It also makes the calls of the operator.
  */
 public final class Training {
-    public static final RedisSettings REDIS = new RedisSettings(false, false, false, true);
+    public static final RedisSettings REDIS = new RedisSettings(true, false, false, true);
 
     private static final Logger LOG = LoggerFactory.getLogger(Training.class);
     private static final int ROUNDS = 15;

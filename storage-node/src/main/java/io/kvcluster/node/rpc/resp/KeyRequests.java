@@ -22,12 +22,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one command or an EXEC: as one transaction if it fits, and otherwise in parts where that is allowed. */
+/** Runs one command or an EXEC: as one transaction if it fits, and otherwise on a snapshot, or in parts where that is allowed. */
 final class KeyRequests {
     /** For replies that are collected from several requests. */
     static final int COLLECTED_BYTES = 16 << 20;
 
     private static final Set<Reason> LIMITS = EnumSet.of(Reason.TXN_TOO_LARGE, Reason.INVALID_OPERATION);
+
+    private static final Outcome REPLY_TOO_LARGE = new Outcome.NotApplied(
+            Reason.BATCH_TOO_LARGE,
+            false,
+            "the reply has more than the limit of " + COLLECTED_BYTES + " bytes; use fewer keys");
 
     private final RespServices services;
     private final Programs programs;
@@ -53,24 +58,35 @@ final class KeyRequests {
     }
 
     private void split(Client client, Invocation call, Failed failed, MemoryLease memory, Consumer<Response> done) {
-        boolean storesValues = call.command().keys() == RedisCommand.Keys.PAIRS;
-        if (storesValues && failed.is(Reason.TXN_TOO_LARGE)) {
-            inParts("mset", client, List.of(call), failed, memory, List::getFirst, done);
-        } else if (failed.is(Reason.TXN_TOO_LARGE)) {
+        String name = call.command().name();
+        if (!failed.is(Reason.TXN_TOO_LARGE)) {
+            done.accept(error(name, failed.failure()));
+        } else if (call.use().writes() && !services.settings().splitLargeTransactions()) {
+            done.accept(needsSplit(name, failed));
+        } else if (call.command().keys() == RedisCommand.Keys.PAIRS) {
+            inParts(name, client, List.of(call), memory, List::getFirst, done);
+        } else if (client.access().check(client.program(List.of(call)).uses()) instanceof Outcome.NotApplied denial) {
+            done.accept(Errors.encode(denial));
+        } else if (call.use().writes()) {
             keyByKey(client, call, memory, done);
         } else {
-            done.accept(Errors.encode(failed.failure()));
+            readAtOneInstant(client, call, memory, done);
         }
+    }
+
+    private Response needsSplit(String command, Failed tooLarge) {
+        String message = ((Outcome.NotApplied) tooLarge.failure()).message().replace(Programs.SPLIT_ADVICE, "");
+        return error(command, new Outcome.NotApplied(Reason.TXN_TOO_LARGE, false, message + Programs.SPLIT_ADVICE));
     }
 
     /** Counts a failure that Redis would not have had. */
     private Response error(String command, Outcome failure) {
-        if (failure instanceof Outcome.NotApplied refused && LIMITS.contains(refused.reason())) {
-            boolean splittable = refused.message().endsWith(Programs.SPLIT_ADVICE);
-            services.recordRefusal(
-                    command,
-                    splittable ? Refusals.Cause.SPLIT_LARGE_TRANSACTIONS : Refusals.Cause.LIMIT,
-                    refused.message());
+        if (failure instanceof Outcome.NotApplied refused) {
+            if (refused.message().endsWith(Programs.SPLIT_ADVICE)) {
+                services.recordRefusal(command, Refusals.Cause.SPLIT_LARGE_TRANSACTIONS, refused.message());
+            } else if (LIMITS.contains(refused.reason())) {
+                services.recordRefusal(command, Refusals.Cause.LIMIT, refused.message());
+            }
         }
         return Errors.encode(failure);
     }
@@ -88,26 +104,43 @@ final class KeyRequests {
                 when failed.is(Reason.CONDITION_FAILED) -> done.accept(client.encode(Reply.NIL_ARRAY));
                 case Failed failed
                 when failed.is(Reason.TXN_TOO_LARGE) && watched.isEmpty() ->
-                    inParts(
-                            "exec",
-                            client,
-                            commands,
-                            failed,
-                            memory,
-                            replies -> Invocation.joinArray(replies, 0),
-                            done);
+                    splitExec(client, commands, failed, memory, done);
                 case Failed failed -> done.accept(error("exec", failed.failure()));
             }
         });
     }
 
-    private void keyByKey(Client client, Invocation call, MemoryLease memory, Consumer<Response> done) {
-        Outcome.NotApplied denial =
-                client.access().check(client.program(List.of(call)).uses());
-        if (denial != null) {
-            done.accept(Errors.encode(denial));
-            return;
+    private void splitExec(
+            Client client, List<Invocation> commands, Failed tooLarge, MemoryLease memory, Consumer<Response> done) {
+        if (services.settings().splitLargeTransactions()) {
+            inParts("exec", client, commands, memory, replies -> Invocation.joinArray(replies, 0), done);
+        } else {
+            done.accept(needsSplit("exec", tooLarge));
         }
+    }
+
+    private void readAtOneInstant(Client client, Invocation call, MemoryLease memory, Consumer<Response> done) {
+        MemoryLease values = services.admission().newLease();
+        Snapshot snapshot = programs.snapshot(client, client.program(List.of(call)).uses(), COLLECTED_BYTES, values);
+        snapshot.read(ofRead -> {
+            values.close(); // The replies are charged twice, which covers first the values and then the joined reply.
+            List<Invocation> pieces = call.split();
+            Collected collected = new Collected(pieces.size(), memory);
+            long nowMillis = services.cluster().nowMillis();
+            Outcome failure = ofRead != null && new Failed(ofRead).is(Reason.TXN_TOO_LARGE) ? REPLY_TOO_LARGE : ofRead;
+            for (int i = 0; i < pieces.size() && failure == null; i++) {
+                Response reply = Programs.evaluateRead(client, pieces.get(i), snapshot.stored, nowMillis);
+                failure = collected.add(i, new Replies(List.of(reply.bytes())), false);
+            }
+            snapshot.stored.clear();
+            done.accept(
+                    failure == null
+                            ? Response.of(call.join(collected.replies))
+                            : error(call.command().name(), failure));
+        });
+    }
+
+    private void keyByKey(Client client, Invocation call, MemoryLease memory, Consumer<Response> done) {
         List<Invocation> pieces = call.split();
         Collected collected = new Collected(pieces.size(), memory);
         Parallel.run(
@@ -116,8 +149,7 @@ final class KeyRequests {
                         client,
                         List.of(pieces.get(i)),
                         List.of(),
-                        result ->
-                                ended.accept(collected.add(i, result, call.use().writes()))),
+                        result -> ended.accept(collected.add(i, result, true))),
                 failure -> done.accept(
                         failure == null ? Response.of(call.join(collected.replies)) : collected.error(failure)));
     }
@@ -127,16 +159,9 @@ final class KeyRequests {
             String name,
             Client client,
             List<Invocation> commands,
-            Failed tooLarge,
             MemoryLease memory,
             Function<List<byte[]>, byte[]> reply,
             Consumer<Response> done) {
-        if (!services.settings().splitLargeTransactions()) {
-            String message = ((Outcome.NotApplied) tooLarge.failure()).message().replace(Programs.SPLIT_ADVICE, "");
-            done.accept(
-                    error(name, new Outcome.NotApplied(Reason.TXN_TOO_LARGE, false, message + Programs.SPLIT_ADVICE)));
-            return;
-        }
         List<Invocation> pieces =
                 commands.stream().flatMap(command -> command.split().stream()).toList();
         for (Invocation piece : pieces) {
@@ -229,10 +254,7 @@ final class KeyRequests {
             }
             bytes += added;
             if (bytes > COLLECTED_BYTES) {
-                return new Outcome.NotApplied(
-                        Reason.BATCH_TOO_LARGE,
-                        false,
-                        "the reply has more than the limit of " + COLLECTED_BYTES + " bytes; use fewer keys");
+                return REPLY_TOO_LARGE;
             }
             return !loop.isClosed() && memory.tryExtend(2 * added) ? null : ResponseMemory.FULL;
         }

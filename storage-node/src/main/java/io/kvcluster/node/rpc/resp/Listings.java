@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 /** Lists the keys of a database. Each page has its own deadline and its own authorization. */
 final class Listings {
     private static final int KEY_BYTES = 48;
+
+    /** Applications pass the keys of a SCAN reply to one DEL, which must fit a transaction. */
+    private static final int SCAN_KEYS = Limits.TXN_KEYS;
+
     static final Outcome.NotApplied CLOSED =
             new Outcome.NotApplied(Reason.PEER_LOST, true, "the client has disconnected");
 
@@ -65,13 +69,17 @@ final class Listings {
     }
 
     private void findPage(
-            Search search, Optional<Key> after, BiConsumer<List<Key>, Optional<Key>> then, Consumer<Outcome> failed) {
+            Search search,
+            Optional<Key> after,
+            int limit,
+            BiConsumer<List<Key>, Optional<Key>> then,
+            Consumer<Outcome> failed) {
         if (search.prefix().length > Limits.KEY_BYTES) {
             then.accept(List.of(), Optional.empty());
             return;
         }
         KeyFinder.Query query = new KeyFinder.Query(
-                search.prefix(), after, Limits.KEYS_PER_PAGE, services.newDeadline(), search.type());
+                search.prefix(), after, limit, services.newDeadline(), search.type());
         submitter.find(search.client(), query, result -> {
             switch (result) {
                 case KeyFinder.Result.Page page ->
@@ -110,6 +118,7 @@ final class Listings {
         findPage(
                 search,
                 after,
+                Limits.KEYS_PER_PAGE,
                 (keys, next) -> visit.accept(keys, failure -> {
                     if (failure != null || next.isEmpty()) {
                         done.accept(failure);
@@ -147,6 +156,7 @@ final class Listings {
                 after -> findPage(
                         search,
                         after,
+                        SCAN_KEYS,
                         (keys, next) -> done.accept(client.encode(Reply.array(
                                 Reply.of(next.map(key -> newCursor(query, key)).orElse("0")), names(client, keys)))),
                         failure -> done.accept(Errors.encode(failure))));

@@ -6,7 +6,6 @@ import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.redis.Invocation;
-import io.kvcluster.node.redis.RedisStats;
 import io.kvcluster.node.rpc.ResponseMemory;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import java.util.ArrayDeque;
@@ -22,10 +21,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the commands of one connection concurrently, and sends their replies in order.
+ * Runs the commands of one connection, and sends their replies in order. Under the strict order, one batch of consecutive
+ * commands runs at a time. Otherwise commands run concurrently unless they share a key.
  *
- * <p><b>Must</b>: commands that share a key take effect in request order. If one may be repeated or applied later, those
- * behind it that have already arrived fail, because they would overtake it.
+ * <p><b>Must</b>: if a command may be repeated or applied later, those that have to follow it and have already arrived fail,
+ * because they would overtake it.
  */
 final class Pipeline {
     private static final int MAX_WINDOW = 256;
@@ -35,7 +35,6 @@ final class Pipeline {
 
     private static final class Entry {
         final Step step;
-        final Step.Order order;
         final MemoryLease memory;
 
         /** Where the command starts in the connection's input. */
@@ -54,9 +53,8 @@ final class Pipeline {
 
         @Nullable Response reply;
 
-        Entry(Step step, Step.Order order, MemoryLease memory, long offset) {
+        Entry(Step step, MemoryLease memory, long offset) {
             this.step = step;
-            this.order = order;
             this.memory = memory;
             this.offset = offset;
         }
@@ -66,6 +64,8 @@ final class Pipeline {
     private final Programs programs;
     private final ReplyQueue output;
     private final LongSupplier receivedBytes;
+    private final boolean strict;
+    private final StrictBatches batches;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
     private final ArrayDeque<Entry> ready = new ArrayDeque<>(1);
     private final Map<Key, ArrayDeque<Entry>> byKey = new HashMap<>();
@@ -83,6 +83,8 @@ final class Pipeline {
         this.programs = programs;
         this.output = output;
         this.receivedBytes = receivedBytes;
+        this.strict = services.settings().strictOrder();
+        this.batches = new StrictBatches(services.pipelinedWriters());
     }
 
     boolean isEmpty() {
@@ -95,17 +97,19 @@ final class Pipeline {
     }
 
     private static boolean isBarrier(Entry entry) {
-        return entry.order == Step.Order.BARRIER || entry.order == Step.Order.CONNECTION;
+        return entry.step.order() == Step.Order.BARRIER || entry.step.order() == Step.Order.CONNECTION;
+    }
+
+    private boolean followsAll(Entry entry) {
+        return strict || isBarrier(entry);
     }
 
     /** The step starts at the next {@link #advance}, so that it can be merged with those that follow. */
     void add(Step step, MemoryLease memory, long offset) {
-        boolean strict =
-                step.order() == Step.Order.BY_KEY && services.settings().strictOrder();
-        Entry entry = new Entry(step, strict ? Step.Order.BARRIER : step.order(), memory, offset);
+        Entry entry = new Entry(step, memory, offset);
         entries.add(entry);
         forgetPastFailures();
-        if (isBarrier(entry)) {
+        if (followsAll(entry)) {
             return;
         }
         for (Key key : step.keys()) {
@@ -133,7 +137,7 @@ final class Pipeline {
                 start(ready.removeFirst());
             } else if (first != null && first.reply != null) {
                 output.send(Objects.requireNonNull(entries.removeFirst().reply).bytes());
-            } else if (first != null && !first.running && (first.deferred ? output.isEmpty() : isBarrier(first))) {
+            } else if (first != null && !first.running && (first.deferred ? output.isEmpty() : followsAll(first))) {
                 start(first);
             } else {
                 return;
@@ -148,8 +152,16 @@ final class Pipeline {
             return;
         }
         List<Entry> batch = batchOf(entry);
+        if (strict && batch.size() > 1) {
+            StrictBatches.Batch chosen = batches.choose(Lists.transform(batch, each -> each.step));
+            batch = batch.subList(0, chosen.size());
+            if (chosen.asReads()) {
+                startReads(batch);
+                return;
+            }
+        }
         if (batch.size() == 1) {
-            entry.step.action().start(entry.memory, reply -> finish(batch, List.of(reply)));
+            entry.step.action().start(entry.memory, reply -> finish(List.of(entry), List.of(reply)));
         } else {
             startBatch(batch);
         }
@@ -157,25 +169,26 @@ final class Pipeline {
 
     private boolean wouldOvertake(Entry entry) {
         return entry.offset < failedUntil
-                && switch (entry.order) {
+                && switch (entry.step.order()) {
                     case BY_KEY -> failedBarrier || !Collections.disjoint(failedKeys, entry.step.keys());
                     case BARRIER -> true;
                     case NONE, CONNECTION -> false;
                 };
     }
 
-    /** The entry, and the commands on only its key that directly follow it. */
+    /** The entry, and the commands that directly follow it and can run with it. Without the strict order, they have only its key. */
     private List<Entry> batchOf(Entry entry) {
-        ArrayDeque<Entry> queue = entry.order == Step.Order.BY_KEY && isMergeable(entry)
-                ? byKey.get(entry.step.keys().iterator().next())
-                : null;
+        if (!isMergeable(entry)) {
+            return List.of(entry);
+        }
+        ArrayDeque<Entry> queue = strict ? entries : byKey.get(entry.step.keys().iterator().next());
         if (queue == null || queue.size() == 1) {
             return List.of(entry);
         }
         List<Entry> batch = new ArrayList<>();
         long bytes = 0;
         for (Entry next : queue) {
-            bytes += isMergeable(next) ? mergeable(next).call().heapBytes() : 0;
+            bytes += isMergeable(next) ? next.step.call().heapBytes() : 0;
             if (!isMergeable(next)
                     || batch.size() == entry.maxBatch
                     || (!batch.isEmpty() && bytes > Limits.VALUE_BYTES)) {
@@ -186,20 +199,32 @@ final class Pipeline {
         return batch;
     }
 
-    private static boolean isMergeable(Entry entry) {
-        return entry.step.mergeable() != null && entry.maxBatch > 1;
-    }
-
-    private static Step.Mergeable mergeable(Entry entry) {
-        return Objects.requireNonNull(entry.step.mergeable());
+    private boolean isMergeable(Entry entry) {
+        return entry.step.mergeable() != null
+                && entry.maxBatch > 1
+                && (strict || entry.step.keys().size() == 1);
     }
 
     /** A barrier precedes each change of the client, so all have the same. */
+    private static Client clientOf(List<Entry> batch) {
+        return Objects.requireNonNull(batch.getFirst().step.mergeable()).client();
+    }
+
+    private static List<Invocation> callsOf(List<Entry> batch) {
+        return batch.stream().map(each -> each.step.call()).toList();
+    }
+
+    private void startReads(List<Entry> batch) {
+        programs.readInOrder(clientOf(batch), callsOf(batch), replies -> {
+            batches.onReads(batch.size(), replies.size());
+            finish(batch.subList(0, replies.size()), replies);
+        });
+    }
+
     private void startBatch(List<Entry> batch) {
         batch.forEach(each -> each.running = true);
-        List<Invocation> calls =
-                batch.stream().map(each -> mergeable(each).call()).toList();
-        programs.run(mergeable(batch.getFirst()).client(), calls, List.of(), result -> {
+        programs.run(clientOf(batch), callsOf(batch), List.of(), result -> {
+            batches.onEnded();
             switch (result) {
                 case Programs.Replies replies -> finish(batch, Lists.transform(replies.each(), Response::of));
                 case Programs.Failed failed
@@ -227,6 +252,7 @@ final class Pipeline {
     }
 
     private void finish(List<Entry> batch, List<Response> replies) {
+        batches.onEnded();
         if (closed) {
             batch.forEach(each -> each.memory.close());
             return;
@@ -258,13 +284,11 @@ final class Pipeline {
     private void complete(Entry entry, Response reply) {
         entry.reply = reply;
         entry.memory.close();
-        RedisStats.Result result = reply.result();
-        services.stats().count(entry.step.name(), result);
-        if (entry.order != Step.Order.NONE
-                && (result == RedisStats.Result.NOT_APPLIED || result == RedisStats.Result.UNKNOWN)) {
+        services.stats().count(entry.step.name(), reply.result());
+        if (entry.step.order() != Step.Order.NONE && reply.stopsLaterCommands()) {
             onFailure(entry);
         }
-        if (isBarrier(entry)) {
+        if (followsAll(entry)) {
             return;
         }
         for (Key key : entry.step.keys()) {
@@ -286,7 +310,7 @@ final class Pipeline {
             failedUntil = receivedBytes.getAsLong();
         }
         failedKeys.addAll(entry.step.keys());
-        failedBarrier |= isBarrier(entry) || failedKeys.size() > 4 * MAX_WINDOW;
+        failedBarrier |= followsAll(entry) || failedKeys.size() > 4 * MAX_WINDOW;
         if (failedBarrier) {
             failedKeys.clear();
         }

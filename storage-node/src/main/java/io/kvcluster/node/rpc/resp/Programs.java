@@ -1,12 +1,12 @@
 package io.kvcluster.node.rpc.resp;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Program;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.command.TxnEvaluator;
@@ -19,8 +19,7 @@ import io.kvcluster.node.redis.Refusals;
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.redis.ReplyException;
 import io.kvcluster.node.seams.memory.MemoryLease;
-import io.kvcluster.node.wire.ResponseCodec;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +46,7 @@ final class Programs {
     private static final Result OK = new Replies(List.of(Reply.OK.encode(false)));
 
     /** A run that starts later would probably have an unknown outcome. */
-    private static final long LAST_RUN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    static final long LAST_RUN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final RespServices services;
     private final Scheduler loop;
@@ -100,6 +99,24 @@ final class Programs {
             new Run(client, watched, deadlineNanos, ended)
                     .start(program.with(Discovery.of(services.identifiers().newNumber())));
         });
+    }
+
+    /** See {@link OrderedReads#start}. */
+    void readInOrder(Client client, List<Invocation> reads, Consumer<List<Response>> done) {
+        new OrderedReads(services, submitter, client, reads).start(done);
+    }
+
+    Snapshot snapshot(Client client, Map<Key, Program.Use> uses, int maxValueBytes, MemoryLease memory) {
+        return new Snapshot(services, submitter, loop, client, uses, maxValueBytes, memory);
+    }
+
+    /** Computes the reply of a command that only reads, and is no script. */
+    static Response evaluateRead(Client client, Invocation read, Map<Key, TxnEvaluator.Value> stored, long nowMillis) {
+        return switch (client.program(List.of(read)).run(stored, nowMillis, () -> false)) {
+            case TxnEvaluator.Failed(Outcome.NotApplied error) -> Errors.encode(error);
+            case TxnEvaluator.Succeeded succeeded ->
+                Response.of(succeeded.results().getFirst().value());
+        };
     }
 
     private final class Run {
@@ -216,20 +233,13 @@ final class Programs {
                     fail(outcome);
                     return;
                 }
-                TxnEvaluator.Value live = valueOf(read);
+                TxnEvaluator.Value live = Snapshot.valueOf(read);
                 if (live != null && program.writes()) {
                     transact(program);
                 } else {
                     evaluate(program, live == null ? Map.of() : Map.of(key, live));
                 }
             });
-        }
-
-        private static TxnEvaluator.@Nullable Value valueOf(Outcome.Read read) {
-            Outcome.Version live = ResponseCodec.newestLiveVersion(read).orElse(null);
-            return live == null
-                    ? null
-                    : new TxnEvaluator.Value(live.value(), live.version(), live.expiresAtMillis(), live.type());
         }
 
         /** A put at quorum does not promote its key. */
@@ -290,45 +300,27 @@ final class Programs {
         private void onFailure(RedisProgram program, Outcome outcome) {
             Failed failed = new Failed(outcome);
             if (!program.writes() && (failed.is(Reason.READ_ONLY) || failed.is(Reason.MULTI_WRITER_KEY))) {
-                readEach(program);
+                readWithoutTransaction(program);
             } else {
                 finish(failed);
             }
         }
 
-        /** For keys that a link writes. It imports them one by one, so no request could read them at one instant. */
-        private void readEach(RedisProgram program) {
-            List<Key> keys = List.copyOf(Sets.union(program.uses().keySet(), watchedKeys));
-            Map<Key, TxnEvaluator.Value> stored = new HashMap<>();
-            Map<Key, Long> versions = new HashMap<>();
-            long before = memory().bytes();
-            Parallel.run(
-                    keys.size(),
-                    (i, ended) -> submitter.read(client, keys.get(i), deadlineNanos, outcome -> {
-                        if (!(outcome instanceof Outcome.Read read)) {
-                            ended.accept(outcome);
-                            return;
-                        }
-                        versions.put(keys.get(i), services.cluster().latestHlc(read));
-                        if (valueOf(read) instanceof TxnEvaluator.Value live) {
-                            stored.put(keys.get(i), live);
-                            memory().charge(live.bytes().length);
-                        }
-                        ended.accept(
-                                memory().bytes() - before > Limits.TXN_BYTES
-                                        ? tooLarge("values of more than " + Limits.TXN_BYTES + " bytes")
-                                        : null);
-                    }),
-                    failure -> {
-                        Outcome error = failure == null
-                                ? TxnEvaluator.checkConditions(watched, stored, key -> versions.getOrDefault(key, 0L))
-                                : failure;
-                        if (error == null) {
-                            evaluate(program, stored);
-                        } else {
-                            fail(error);
-                        }
-                    });
+        /** For keys that a link writes. */
+        private void readWithoutTransaction(RedisProgram program) {
+            Map<Key, Program.Use> uses = new LinkedHashMap<>(program.uses());
+            watchedKeys.forEach(key -> uses.putIfAbsent(key, Program.Use.INSPECT));
+            Snapshot snapshot = snapshot(client, uses, Limits.TXN_BYTES, memory());
+            snapshot.read(failure -> {
+                Outcome error = failure == null
+                        ? TxnEvaluator.checkConditions(watched, snapshot.stored, snapshot::latestHlc)
+                        : failure;
+                if (error == null) {
+                    evaluate(program, snapshot.stored);
+                } else {
+                    fail(error);
+                }
+            });
         }
 
         private void onEvaluated(RedisProgram program, TxnEvaluator.Evaluation evaluation) {

@@ -95,7 +95,8 @@ public final class RespServer {
                 new Identifiers(setup.random()),
                 new ScriptTurns(),
                 new KeyCounts(backend.keys(), clock),
-                new AtomicBoolean());
+                new AtomicBoolean(),
+                new PipelinedWriters(clock));
     }
 
     private void useCertificates(SecurityVolume volume) {

@@ -34,7 +34,8 @@ record RespServices(
         Identifiers identifiers,
         ScriptTurns turns,
         KeyCounts counts,
-        AtomicBoolean overdraft) {
+        AtomicBoolean overdraft,
+        PipelinedWriters pipelinedWriters) {
     void recordRefusal(String command, Refusals.Cause cause, String error) {
         stats.refusals.record(command, cause, error, clock.nanos());
     }

@@ -9,4 +9,9 @@ record Response(byte[] bytes, RedisStats.Result result) {
         return new Response(
                 reply, reply.length > 0 && reply[0] == '-' ? RedisStats.Result.ERROR : RedisStats.Result.OK);
     }
+
+    /** Whether its command may be repeated or applied later, so that the commands behind it would overtake it. */
+    boolean stopsLaterCommands() {
+        return result == RedisStats.Result.NOT_APPLIED || result == RedisStats.Result.UNKNOWN;
+    }
 }

@@ -5,6 +5,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.redis.Invocation;
 import io.kvcluster.node.seams.memory.MemoryLease;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,13 @@ record Step(
         CONNECTION
     }
 
-    /** A command on one key, which can form a transaction with its neighbors. */
+    /** A command with keys, which can form a transaction with its neighbors. */
     record Mergeable(Client client, Invocation call) {}
+
+    /** Call only if it is mergeable. */
+    Invocation call() {
+        return Objects.requireNonNull(mergeable).call();
+    }
 
     static Step done(String name, Response reply) {
         return new Step(name, Order.NONE, Set.of(), false, 0, (_, done) -> done.accept(reply), null);
@@ -77,6 +83,6 @@ record Step(
                 isRead,
                 0,
                 action,
-                keys.size() == 1 ? new Mergeable(client, call) : null);
+                keys.isEmpty() ? null : new Mergeable(client, call));
     }
 }

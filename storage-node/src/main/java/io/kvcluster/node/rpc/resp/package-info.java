@@ -5,9 +5,9 @@
  * <ul>
  * <li>{@code RespChannel} adapts a Netty channel to a {@code RespConnection}, which moves bytes and applies backpressure.
  * <li>{@code RequestParser} yields requests, {@code Session} turns each into a {@code Step}, and {@code Pipeline} orders the
- *     steps and passes their replies to the {@code ReplyQueue}.
+ *     steps and passes their replies to the {@code ReplyQueue}. {@code StrictBatches} chooses the steps that run together.
  * <li>{@code KeyRequests}, {@code Listings} and {@code ScriptRequests} run the steps through {@code Programs} and
- *     {@code Submitter}.
+ *     {@code Submitter}. {@code OrderedReads} and {@code Snapshot} read several keys without a transaction (ADR 58).
  * </ul>
  */
 @NullMarked
