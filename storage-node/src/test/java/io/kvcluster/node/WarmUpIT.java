@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("tier2")
 class WarmUpIT {
     private static final ByteString KEY = ByteString.copyFromUtf8("user");
-    private static final Optional<RedisSettings> REDIS = Optional.of(new RedisSettings(false, false, false, true));
+    private static final Optional<RedisSettings> REDIS = Optional.of(new RedisSettings(true, false, false, true));
 
     @TempDir
     Path directory;

@@ -15,10 +15,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RespCrashTest extends RespScript {
     private static final int KEYS = 40;
 
-    /** With five nodes, the connected one is no replica of some keys. */
+    /** With five nodes, the connected one is no replica of some keys. Under the strict order, the writes share a transaction. */
     @ParameterizedTest
-    @CsvSource({"3,true", "5,true", "5,false"})
-    void noSetFails(int nodes, boolean owned) {
+    @CsvSource({"3,true,false", "5,true,false", "5,false,false", "5,false,true"})
+    void noSetFails(int nodes, boolean owned, boolean strictOrder) {
+        settings = new RedisSettings(strictOrder, false, false, false);
         for (int delayMillis = 0; delayMillis < 6; delayMillis += 2) {
             MoveScript script = start(nodes, NodeSetup.DEFAULT);
             run(script, each(KEYS / 2, i -> "SET k" + i + " old" + (owned ? " NX" : "")));

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 abstract class RespScript {
     private final Map<NodeCore, MemoryConnection.Port> ports = new IdentityHashMap<>();
 
-    RedisSettings settings = new RedisSettings(false, false, false, true);
+    RedisSettings settings = new RedisSettings(true, false, false, true);
 
     MemoryConnection connect(SimMachine machine) {
         NodeCore core = StrongScript.core(machine);

@@ -70,7 +70,7 @@ class RespScriptsTest extends RespScript {
 
     @Test
     void withThatFieldTheFurtherKeysAreDeletedBeforeTheReply() {
-        settings = new RedisSettings(false, false, true, true);
+        settings = new RedisSettings(true, false, true, true);
         tag(200);
         assertThat(run(script, INVALIDATE, "KEYS *")).containsExactly("199", "[other]");
     }
@@ -78,7 +78,7 @@ class RespScriptsTest extends RespScript {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void declaredKeysAreDeletedLikeComputedOnes(boolean split) {
-        settings = new RedisSettings(false, false, split, true);
+        settings = new RedisSettings(true, false, split, true);
         tag(200);
         List<String> replies = run(
                 script,
@@ -92,7 +92,7 @@ class RespScriptsTest extends RespScript {
 
     @Test
     void aScriptThatStoresTooManyKeysIsNeverSplit() {
-        settings = new RedisSettings(false, false, true, true);
+        settings = new RedisSettings(true, false, true, true);
         assertThat(run(script, "EVAL \"for i = 1, 129 do redis.call('set', 'k' .. i, 1) end\" 0")
                         .getFirst())
                 .contains("more than 128 keys that a script reads or changes");

@@ -8,6 +8,7 @@ import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.rpc.resp.MemoryConnection;
 import io.kvcluster.node.seams.MemoryArchive;
 import io.kvcluster.node.seams.SimClock;
@@ -184,12 +185,12 @@ class RespSimTest extends RespScript {
         List<SimMachine> nodes = script.cluster.machines;
         run(
                 script,
-                IntStream.range(1_000, 2_010).mapToObj(i -> "SET s" + i + " v").toArray(String[]::new));
+                IntStream.range(1_000, 1_140).mapToObj(i -> "SET s" + i + " v").toArray(String[]::new));
         String cursor = run(script, "SCAN 0 MATCH s*").getFirst().split("[\\[,]", 3)[1];
         String unshared = run(script, "SCAN 0 MATCH s*").getFirst().split("[\\[,]", 3)[1];
 
         assertThat(run(script, nodes.get(1), "SCAN " + cursor + " MATCH s*").getFirst())
-                .startsWith("[0, [s2000, ");
+                .startsWith("[0, [s1128, ");
         assertThat(run(script, nodes.get(1), "SCAN " + cursor + " MATCH s1*").getFirst())
                 .as("another query")
                 .contains("[s1000, ");
@@ -208,8 +209,10 @@ class RespSimTest extends RespScript {
                 .containsExactly("OK", "[0]");
     }
 
-    @Test
-    void aScriptWithoutKeysKeepsItsPlaceInAPipeline() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aScriptWithoutKeysKeepsItsPlaceInAPipeline(boolean strictOrder) {
+        settings = new RedisSettings(strictOrder, false, false, true);
         assertThat(run(start(3, NodeSetup.DEFAULT), "INCR n", "EVAL \"return redis.call('incr', 'n')\" 0", "INCR n"))
                 .containsExactly("1", "2", "3");
     }
@@ -249,7 +252,9 @@ class RespSimTest extends RespScript {
         PlantedFault.ANNOUNCE_PROTOCOL_13.apply(() -> {
             restart(script);
             assertThat(run(script, "SET a 1", "GET a")).containsExactly("OK", "1");
-            assertThat(run(script, "INCR a", "HSET h f v")).allMatch(reply -> reply.startsWith("-TRYAGAIN NOT_BUILT"));
+            assertThat(run(script, each(20, i -> "SET k" + i + " 1"))).containsOnly("OK");
+            assertThat(List.of("INCR a", "HSET h f v"))
+                    .allMatch(command -> run(script, command).getFirst().startsWith("-TRYAGAIN NOT_BUILT"));
             return null;
         });
         restart(script);

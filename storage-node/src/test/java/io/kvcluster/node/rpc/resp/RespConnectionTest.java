@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -262,13 +263,137 @@ class RespConnectionTest {
         assertThat(prefixes(client)).containsExactly("-UNKNOWN");
     }
 
+    private MemoryConnection connectStrictly() {
+        port = port.services.settings().strictOrder() ? port : port(new RedisSettings(true, false, false, false));
+        return connect();
+    }
+
+    private static String[] each(int count, String format) {
+        return IntStream.range(0, count).mapToObj(format::formatted).toArray(String[]::new);
+    }
+
+    /** Responds to the pending requests, but not to those that follow from them. */
+    private void respondToPass(Function<String, Outcome> byKey) {
+        List<ClientRequest> pass = List.copyOf(pending);
+        pending.clear();
+        pass.forEach(request -> ((ClientRequest.Execute) request)
+                .done()
+                .accept(byKey.apply(command(request).key().toString())));
+        world.runForMillis(1);
+    }
+
+    private static Outcome version(long version) {
+        return new Outcome.Read(
+                List.of(new Outcome.Version(version, ("v" + version).getBytes(UTF_8), false)), new byte[0], SERVED);
+    }
+
     @Test
-    void strictOrderRunsOneCommandAtATime() {
-        port = port(new RedisSettings(true, false, false, false));
-        connect().send("SET a 1", "SET b 1");
+    void aFewWritesRunInSequenceAndNoneOvertakesAFailedOne() {
+        MemoryConnection client = connectStrictly().send("SET a 1", "SET b 1", "SET c 1", "GET d");
         assertThat(pendingKeys()).containsExactly("a");
-        respond(0, APPLIED);
+        assertThat(respond(0, APPLIED)).isInstanceOf(Command.Put.class);
         assertThat(pendingKeys()).containsExactly("b");
+        respond(0, UNKNOWN);
+        assertThat(pendingKeys()).isEmpty();
+        assertThat(prefixes(client)).containsExactly("OK", "-UNKNOWN", "-TRYAGAIN", "-TRYAGAIN");
+    }
+
+    @Test
+    void manyWritesFormTransactionsUnlessManyConnectionsWrite() {
+        List<MemoryConnection> clients = Stream.generate(() -> connectStrictly().send(each(200, "SET k%d 1")))
+                .limit(9)
+                .toList();
+        respondToPass(_ -> APPLIED);
+        assertThat(pending).hasSize(9).allMatch(request -> command(request) instanceof Command.Put);
+
+        clients.subList(1, 9).forEach(MemoryConnection::abort);
+        world.runForMillis(1);
+        respondToPass(_ -> APPLIED);
+        assertThat(command(pending.getFirst())).as("shortly afterwards").isInstanceOf(Command.Put.class);
+        world.runForMillis(1_000);
+        respond(0, APPLIED);
+        assertThat(((Command.Txn) command(pending.getFirst())).transaction().keys())
+                .hasSize(128);
+        evaluate();
+        evaluate();
+        assertThat(clients.getFirst().replies()).hasSize(200).containsOnly("OK");
+        assertThat(memory.account(MemoryUse.REQUESTS).used()).isZero();
+    }
+
+    @Test
+    void aForbiddenWriteDoesNotFailTheOthersOfItsBatch() {
+        Outcome forbidden = new Outcome.NotApplied(Reason.FORBIDDEN, false, "no");
+        MemoryConnection client = connectStrictly().send(each(9, "SET k%d 1"));
+        respond(0, APPLIED);
+        assertThat(respond(0, forbidden)).isInstanceOf(Command.Txn.class);
+        for (int i = 1; i < 9; i++) {
+            assertThat(pendingKeys()).containsExactly("k" + i);
+            respond(0, i == 1 ? forbidden : APPLIED);
+        }
+        assertThat(prefixes(client)).containsExactly("OK", "-NOPERM", "OK", "OK", "OK", "OK", "OK", "OK", "OK");
+    }
+
+    @Test
+    void readsBehindAKeyThatChangedBetweenThePassesRunAgain() {
+        MemoryConnection client = connectStrictly().send("GET a", "GET b", "GET c", "GET d", "GET e");
+        assertThat(pendingKeys()).containsExactly("a", "b", "c", "d");
+        respondToPass(_ -> version(1));
+        assertThat(pendingKeys()).containsExactly("b", "c", "d", "e");
+        respondToPass(key -> version(key.equals("c") ? 2 : 1));
+        assertThat(client.replies()).containsExactly("v1", "v1", "v2");
+
+        assertThat(pendingKeys()).containsExactly("d");
+        respondToPass(_ -> version(2));
+        respondToPass(_ -> version(3));
+        assertThat(client.replies()).containsExactly("v1", "v1", "v2", "v2", "v3");
+    }
+
+    @Test
+    void eachPipelinedReadHasItsOwnError() {
+        Map<String, Outcome> errors = Map.of(
+                "b", new Outcome.NotApplied(Reason.FORBIDDEN, false, "no"),
+                "d", new Outcome.NotApplied(Reason.LOADING, true, "later"));
+        MemoryConnection client = connectStrictly().send("GET a", "GET b", "GET c", "GET b", "GET d", "GET e", "GET f");
+        respondToPass(key -> errors.getOrDefault(key, version(1)));
+        assertThat(pendingKeys()).containsExactly("c");
+        respondToPass(_ -> version(1));
+        assertThat(prefixes(client))
+                .containsExactly("v1", "-NOPERM", "v1", "-NOPERM", "-LOADING", "-TRYAGAIN", "-TRYAGAIN");
+    }
+
+    private static String large(String command) {
+        return command + String.join("", each(200, " k%d"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL", "UNLINK"})
+    void aLargeDeleteRunsOnlyIfItMayBeSplit(String command) {
+        MemoryConnection client = connect().send(large(command));
+        assertThat(pendingKeys()).isEmpty();
+        assertThat(client.replies().getFirst()).startsWith("-ERR").contains("200 keys", "splitLargeTransactions");
+
+        port = port(new RedisSettings(true, false, true, false));
+        client = connect().send(large(command));
+        while (!pending.isEmpty()) {
+            respondToPass(_ -> new Outcome.Read(List.of(), new byte[0], SERVED));
+        }
+        assertThat(client.replies()).containsExactly("0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,-TRYAGAIN .*kept changing.*splitLargeTransactions.*", "true,200"})
+    void aLargeReadOfKeysThatAllKeepChangingFailsUnlessItMayBeSplit(boolean split, String reply) {
+        port = port(new RedisSettings(true, false, split, false));
+        MemoryConnection client = connect().send(large("EXISTS"));
+        while (!pending.isEmpty()) {
+            if (command(pending.getFirst()) instanceof Command.Txn) {
+                respond(0, new Outcome.NotApplied(Reason.TXN_TOO_LARGE, false, "large"));
+            }
+            respondToPass(_ -> version(1 + world.nanos()));
+            world.runForMillis(100);
+        }
+        assertThat(client.replies().getFirst()).matches(reply);
+        assertThat(memory.account(MemoryUse.REQUESTS).used()).isZero();
     }
 
     @ParameterizedTest
@@ -595,8 +720,10 @@ class RespConnectionTest {
         assertThat(memory.account(MemoryUse.REQUESTS).used()).isZero();
     }
 
-    @Test
-    void largeRepliesWaitForAClientThatDoesNotRead() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void largeRepliesWaitForAClientThatDoesNotRead(boolean strictOrder) {
+        port = port(new RedisSettings(strictOrder, false, false, false));
         Outcome large = found("v".repeat(1 << 20));
         MemoryConnection client = connect();
         client.stopReading();
