@@ -136,7 +136,8 @@ class RespOrderTest extends RespScript {
             "MSET last " + round + " " + String.join(" ", each(changing - 1, i -> "k" + i + " " + round))
         });
         Caller reader = new Caller(nodes.get(1), _ -> new String[] {mget}, replies -> {
-            List<String> values = List.of(replies.getFirst().replaceAll("[\\[\\]]", "").split(", ", -1));
+            List<String> values =
+                    List.of(replies.getFirst().replaceAll("[\\[\\]]", "").split(", ", -1));
             assertThat(values).hasSize(changing + others);
             assertThat(values.subList(others + 1, values.size())).containsOnly(values.getFirst());
         });
@@ -156,7 +157,8 @@ class RespOrderTest extends RespScript {
                 writer(nodes.get(0), round -> new String[] {"RENAME k" + round % 2 + " k" + (round + 1) % 2}),
                 new Caller(
                         nodes.get(1),
-                        round -> new String[] {(round % 2 == 0 ? "EXISTS" : "TOUCH") + " k0 " + names("x", 300) + " k1"},
+                        round ->
+                                new String[] {(round % 2 == 0 ? "EXISTS" : "TOUCH") + " k0 " + names("x", 300) + " k1"},
                         replies -> assertThat(replies).containsExactly("1")));
     }
 

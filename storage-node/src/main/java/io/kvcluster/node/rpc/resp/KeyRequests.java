@@ -121,7 +121,8 @@ final class KeyRequests {
 
     private void readAtOneInstant(Client client, Invocation call, MemoryLease memory, Consumer<Response> done) {
         MemoryLease values = services.admission().newLease();
-        Snapshot snapshot = programs.snapshot(client, client.program(List.of(call)).uses(), COLLECTED_BYTES, values);
+        Snapshot snapshot =
+                programs.snapshot(client, client.program(List.of(call)).uses(), COLLECTED_BYTES, values);
         snapshot.read(ofRead -> {
             values.close(); // The replies are charged twice, which covers first the values and then the joined reply.
             List<Invocation> pieces = call.split();

@@ -78,8 +78,8 @@ final class Listings {
             then.accept(List.of(), Optional.empty());
             return;
         }
-        KeyFinder.Query query = new KeyFinder.Query(
-                search.prefix(), after, limit, services.newDeadline(), search.type());
+        KeyFinder.Query query =
+                new KeyFinder.Query(search.prefix(), after, limit, services.newDeadline(), search.type());
         submitter.find(search.client(), query, result -> {
             switch (result) {
                 case KeyFinder.Result.Page page ->

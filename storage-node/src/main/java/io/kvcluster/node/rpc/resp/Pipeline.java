@@ -181,7 +181,8 @@ final class Pipeline {
         if (!isMergeable(entry)) {
             return List.of(entry);
         }
-        ArrayDeque<Entry> queue = strict ? entries : byKey.get(entry.step.keys().iterator().next());
+        ArrayDeque<Entry> queue =
+                strict ? entries : byKey.get(entry.step.keys().iterator().next());
         if (queue == null || queue.size() == 1) {
             return List.of(entry);
         }

@@ -67,7 +67,9 @@ final class StrictBatches {
             Step step = waiting.get(i);
             keys += step.keys().size();
             bytes += step.call().heapBytes();
-            if (keys > Limits.TXN_KEYS || bytes > MAX_BYTES || step.call().command().isScript()) {
+            if (keys > Limits.TXN_KEYS
+                    || bytes > MAX_BYTES
+                    || step.call().command().isScript()) {
                 break;
             }
             if (!step.isRead() && ++writes >= MIN_WRITES && keys <= MAX_KEYS_PER_WRITE * writes) {
