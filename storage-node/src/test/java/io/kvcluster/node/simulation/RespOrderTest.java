@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,6 +70,7 @@ class RespOrderTest extends RespScript {
     /** Short pipelines run in sequence, and long ones as transactions. */
     @ParameterizedTest
     @ValueSource(ints = {2, 6, 20, 150})
+    @Tag("tier2")
     void aReaderSeesPipelinedWritesInTheirOrder(int keys) {
         MoveScript script = start(5, NodeSetup.DEFAULT);
         List<SimMachine> nodes = script.cluster.machines;
@@ -85,6 +87,7 @@ class RespOrderTest extends RespScript {
 
     @ParameterizedTest
     @CsvSource({"6,3", "6,9", "20,3", "20,12", "20,18", "20,24"})
+    @Tag("tier2")
     void aCrashOfTheConnectedNodeLeavesTheFirstWritesOfAPipeline(int keys, int delayMillis) {
         MoveScript script = start(3, NodeSetup.DEFAULT);
         SimMachine connected = script.cluster.machines.getLast();
