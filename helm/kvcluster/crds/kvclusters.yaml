@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "29"
+    kvcluster.io/revision: "30"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -583,7 +583,8 @@ spec:
                 description: How concurrent writes to a key are resolved. LastWriterWins
                   keeps the value with the highest version. Siblings keeps all values
                   until a write whose context includes them replaces them. Custom
-                  merges the values with the resolver named in resolver.
+                  merges the values with the resolver named in resolver. A change
+                  to LastWriterWins is held while keys have siblings.
                 enum:
                 - Custom
                 - LastWriterWins
@@ -910,7 +911,9 @@ spec:
                   to it restarts a pod. Once the clusters have connected, removing
                   it, or changing its role or multiWriterPrefixes, takes effect only
                   with the annotation kvcluster.io/unlink set to status.link.id. Removing
-                  it from a secondary promotes that cluster.
+                  it from a secondary promotes that cluster. A removal first drains
+                  the other cluster; if that is impossible, it needs the annotation
+                  kvcluster.io/accept-loss.
                 properties:
                   address:
                     description: The client port of the other cluster, as host:port.

@@ -154,7 +154,7 @@ public record KvClusterSpec(
         @Nullable Consistency defaultConsistency,
 
         @JsonPropertyDescription(
-                "How concurrent writes to a key are resolved. LastWriterWins keeps the value with the highest version. Siblings keeps all values until a write whose context includes them replaces them. Custom merges the values with the resolver named in resolver.")
+                "How concurrent writes to a key are resolved. LastWriterWins keeps the value with the highest version. Siblings keeps all values until a write whose context includes them replaces them. Custom merges the values with the resolver named in resolver. A change to LastWriterWins is held while keys have siblings.")
         @Default("LastWriterWins")
         ConflictResolution conflictResolution,
 
@@ -248,7 +248,7 @@ public record KvClusterSpec(
         @Nullable Bootstrap bootstrap,
 
         @JsonPropertyDescription(
-                "Replicates keys to or from another cluster. No change to it restarts a pod. Once the clusters have connected, removing it, or changing its role or multiWriterPrefixes, takes effect only with the annotation kvcluster.io/unlink set to status.link.id. Removing it from a secondary promotes that cluster.")
+                "Replicates keys to or from another cluster. No change to it restarts a pod. Once the clusters have connected, removing it, or changing its role or multiWriterPrefixes, takes effect only with the annotation kvcluster.io/unlink set to status.link.id. Removing it from a secondary promotes that cluster. A removal first drains the other cluster; if that is impossible, it needs the annotation kvcluster.io/accept-loss.")
         @Nullable Link link,
 
         @JsonPropertyDescription(

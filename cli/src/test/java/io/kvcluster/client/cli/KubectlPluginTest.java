@@ -169,7 +169,9 @@ class KubectlPluginTest {
     @Test
     @Timeout(120)
     void aWatchMovesToAnotherPodAndItsTunnelEndsWithSigkill() throws Exception {
-        Process watch = plugin("watch", "shop", "k", "--timeout=60s").redirectOutput(directory.resolve("out").toFile()).start();
+        Process watch = plugin("watch", "shop", "k", "--timeout=60s")
+                .redirectOutput(directory.resolve("out").toFile())
+                .start();
         try {
             await().atMost(PATIENCE)
                     .until(() -> Files.readString(directory.resolve("out")).contains("synced"));

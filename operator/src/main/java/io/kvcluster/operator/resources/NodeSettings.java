@@ -30,7 +30,11 @@ final class NodeSettings {
                     "KV_LOG_LEVEL",
                     Pattern.compile("(?i)TRACE|DEBUG|INFO|WARN|ERROR"),
                     "TRACE, DEBUG, INFO, WARN or ERROR"),
-            new Setting("KV_RESOLVER_DIR", Pattern.compile("/.*"), "an absolute path"));
+            new Setting("KV_RESOLVER_DIR", Pattern.compile("/.*"), "an absolute path"),
+            new Setting(
+                    "KV_ALLOWED_HOSTS",
+                    Pattern.compile("(?i)[,\\s]*((\\*|\\w([-\\w.]*\\w)?)([,\\s]+|$))*"),
+                    "*, or names without a port such as kv.example, separated by commas"));
 
     /** The operator relies on the defaults of these variables. A node treats an empty value as unset. */
     private static final List<String> PINNED =

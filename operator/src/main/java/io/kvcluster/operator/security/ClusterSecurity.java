@@ -112,7 +112,9 @@ final class ClusterSecurity {
                 cluster, spec.filter(present -> !present.paused()), pods, objects.lastNode(), with.defaults());
         Optional<Security> grants = Situation.grants(cluster, spec, objects.lastNode());
         boolean needsKeys = policy.clientAuth() != Security.ClientAuth.DISABLED
-                && (grants.stream().flatMap(security -> security.access().stream()).anyMatch(rule -> rule.serviceAccount() != null)
+                && (grants.stream()
+                                .flatMap(security -> security.access().stream())
+                                .anyMatch(rule -> rule.serviceAccount() != null)
                         || objects.lastNode()
                                 .filter(secret -> secret.settings().hasServiceAccounts())
                                 .isPresent());

@@ -1,6 +1,5 @@
 package io.kvcluster.operator.security;
 
-import io.kvcluster.operator.observation.SpecRules;
 import io.kvcluster.crd.Access;
 import io.kvcluster.crd.KvCluster;
 import io.kvcluster.crd.KvClusterSpec;
@@ -9,6 +8,7 @@ import io.kvcluster.crd.Security;
 import io.kvcluster.crd.SecurityState;
 import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.operator.observation.PodView;
+import io.kvcluster.operator.observation.SpecRules;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.resources.CommonEntries;
 import io.kvcluster.proto.security.AccessRule;

@@ -1,7 +1,6 @@
 package io.kvcluster.operator.security;
 
 import io.kvcluster.crd.Access;
-import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.operator.resources.Durations;

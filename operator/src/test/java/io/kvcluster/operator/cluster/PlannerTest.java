@@ -36,8 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PlannerTest {
     private static final String SPEC = "{replicas: 3}";
     private static final String ZONES = "{replicas: 3, topology: {zones: [a, b, c]}}";
-    private static final String OTHER_DEFAULTS =
-            "{replicas: 3, defaultConsistency: All, conflictResolution: Siblings}";
+    private static final String OTHER_DEFAULTS = "{replicas: 3, defaultConsistency: All, conflictResolution: Siblings}";
     private static final String OTHER_ID = "99999999-2222-4333-8444-555555555555";
 
     /** @param world built on demand, because a mutation run creates the table again for each row */

@@ -178,8 +178,8 @@ final class SecuritySimulator implements ResourceReader {
         nodes.values().forEach(this::report);
         SecurityResult latest;
         try {
-            latest =
-                    controller.reconcile(cluster, Optional.of(lastValid.orElse(cluster.getSpec())).filter(_ -> specIsValid), this);
+            latest = controller.reconcile(
+                    cluster, Optional.of(lastValid.orElse(cluster.getSpec())).filter(_ -> specIsValid), this);
         } catch (FakeObjectStore.Killed _) {
             return restartOperator();
         }

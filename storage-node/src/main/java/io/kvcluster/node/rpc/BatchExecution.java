@@ -1,17 +1,17 @@
 package io.kvcluster.node.rpc;
 
-import io.kvcluster.node.command.Key;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Queue;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.seams.memory.MemoryLease;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
