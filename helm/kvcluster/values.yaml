@@ -84,8 +84,8 @@ rbac:
   # Unset means true for a new release; an upgrade keeps the previous setting.
   clusterWide:
   # -- Allow the operator to get, create and update Secrets, and to annotate pods so that they load a changed Secret at
-  # once. TLS and authentication need this. If false, new clusters run without TLS, and existing certificates are not
-  # renewed.
+  # once. TLS and authentication need this. If false, existing certificates are not renewed, and
+  # `security.defaultClientAuth` must be `Disabled`.
   secrets: true
 
 # -- Resources of the operator container. The defaults are enough for about 35 clusters of three pods (see

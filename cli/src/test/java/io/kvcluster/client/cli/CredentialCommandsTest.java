@@ -166,6 +166,7 @@ class CredentialCommandsTest {
         Kv created = Kv.run("token", "new", "--directory=" + own, "--user=shop");
         Token token = Token.parse("token", Files.readString(own.resolve("token")));
         assertThat(created.out()).contains("user: \"shop\"", token.sha256()).doesNotContain(token.reveal());
+        assertThat(created.out()).contains("prefixes: [\"shop/\"]");
         assertThat(Kv.run("token", "new", "--directory=" + own).code()).isEqualTo(1);
 
         try (FakeKubernetes kubernetes = new FakeKubernetes(directory.resolve("state"))) {

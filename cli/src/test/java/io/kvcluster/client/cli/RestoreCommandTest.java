@@ -3,6 +3,7 @@ package io.kvcluster.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -254,6 +255,18 @@ class RestoreCommandTest {
                 .containsExactlyInAnyOrder("security", "bootstrap");
         assertThat(dryRun(from, "--name=other", "--keep-access").findValuesAsText("tokenSha256"))
                 .containsExactly("abc");
+    }
+
+    @Test
+    void aCopyReportsNoRulesIfItsSourceHasOnlyTheDefaultList() throws IOException {
+        api.put("kvclusters/shop", PROTECTED);
+        ObjectNode source = (ObjectNode) api.get("kvclusters/shop");
+        source.withObject("/spec/security").putArray("access");
+        api.put("kvclusters/shop", source.toString());
+
+        assertThat(api.run("restore", "shop", "--name=staging", "--no-wait").err())
+                .contains("spec.security.clientCa")
+                .doesNotContain("spec.security.access");
     }
 
     @Test

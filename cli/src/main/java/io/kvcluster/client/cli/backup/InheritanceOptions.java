@@ -83,9 +83,13 @@ final class InheritanceOptions {
         return Stream.concat(ACCESS.stream(), EXCLUSIVE.stream()).toList();
     }
 
+    /** An empty list counts as absent, because it is the default of the access rules. */
     private static List<String> present(JsonNode cluster, List<String> fields) {
         return fields.stream()
-                .filter(field -> !cluster.at(pointer(field)).isMissingNode())
+                .filter(field -> {
+                    JsonNode value = cluster.at(pointer(field));
+                    return !value.isMissingNode() && !(value.isArray() && value.isEmpty());
+                })
                 .toList();
     }
 

@@ -72,6 +72,7 @@ final class NewTokenCommand implements Callable<Integer> {
             out.println("- user: \"" + user + "\"");
             out.println("  tokenSha256: [\"" + token.sha256() + "\"]");
             out.println("  allow: [Read, Write]");
+            out.println("  prefixes: [\"" + user + "/\"] # or allKeys: true");
         });
         return ExitCode.OK;
     }
