@@ -220,7 +220,7 @@ public enum PlantedFault {
     NEVER_SEAL_EARLY(
             patch("storage.log.Compactor", "if (isWorthSealing(segments, referencedBytes)) {", "if (limit < 0) {")),
     STEPS_ARE_NOT_RELAYED(patch("transaction.TxnRouter", "step.getRelay() &&", "step == null &&")
-            .and(patch("peer.Relay", "FORWARD_REQUEST, TXN_STEP,", "FORWARD_REQUEST,"))),
+            .and(patch("peer.PeerNetwork", "&& Relay.mayCarry(", "&& !request.hasTxnStep() && Relay.mayCarry("))),
     FINISH_WITHOUT_LOCK_DROPS_WRITES(
             patch("transaction.Participant", "term.log.ring().recoveryEpoch() != 0", "version < 0")),
     READ_LOCKS_ALL_KEYS(patch("coordinator.ReadOnlyTransaction", "(busy.size() == keys.size()", "(passes > 0")),

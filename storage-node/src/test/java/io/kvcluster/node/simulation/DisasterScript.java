@@ -208,10 +208,13 @@ final class DisasterScript {
     void fillOneDisk(SimMachine machine) {
         machine.setDiskFull(true);
         link.runForMillis(1_500);
-        for (int i = 0; i < 40; i++) {
+        // Enough that the replica stops taking Raft entries.
+        for (int i = 0; i < 200; i++) {
             Key key = Key.of(FullDisks.PREFIX + "strong-" + i);
             apply(ConsistencyLevel.STRONG, request -> new Command.Put(key, new byte[2_000], new byte[0], 0, request));
         }
+        // The recovery points from before the disk was full must no longer count as current.
+        observe(2 * BackupScript.RPO.toMillis());
         assertArchivingContinues();
         machine.setDiskFull(false);
     }

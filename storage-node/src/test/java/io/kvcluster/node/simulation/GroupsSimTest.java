@@ -60,7 +60,7 @@ class GroupsSimTest {
     /** Detection needs a power loss after the failed fsync, and a page that no later batch rewrote. */
     @Test
     void detectsARetriedFsync() {
-        long known = 562;
+        long known = 1243;
         assertThat(SimRuns.detectsFault(
                         10 * SEEDS,
                         seed -> Simulation.run(

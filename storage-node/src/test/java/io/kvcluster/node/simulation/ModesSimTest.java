@@ -24,7 +24,7 @@ class ModesSimTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"END_WRITE_BOTH_EARLY, 84", "COUNT_A_JOINING_STORE, 2", "LEAVE_A_GROUP_BEHIND, 318"})
+    @CsvSource({"END_WRITE_BOTH_EARLY, 76", "COUNT_A_JOINING_STORE, 2", "LEAVE_A_GROUP_BEHIND, 252"})
     void detectsThePlantedFault(MoveFault fault, long known) {
         assertThat(SimRuns.detectsFault(SEEDS_PER_FAULT, seed -> fault.runUnder(Policy.MODES, seed), known))
                 .as("one of " + SEEDS_PER_FAULT + " seeds detects that " + fault + " violates a guarantee")
