@@ -44,7 +44,7 @@ final class KubectlE2E {
         pause("true");
         cluster.awaitStatus("paused", status -> !status.blockedBy().isEmpty());
         assertThat(kubectl.run("describe", "kvc", Cluster.SHARED))
-                .contains("the operator updates the status but changes nothing else")
+                .contains("access rules, but changes nothing else")
                 .contains("set spec.paused to false");
         pause("false");
         cluster.awaitSettled();

@@ -106,7 +106,7 @@ final class ScriptsE2E {
         assertThat(succeed(cluster, "delete", "--prefix", "p/", "--dry-run")
                         .out()
                         .lines())
-                .contains("base64:cC9hCmI=")
+                .contains("p/a\\nb")
                 .doesNotContain("b");
         assertThat(succeed(cluster, "delete", "--prefix", "p/").out()).contains("4 keys deleted");
         assertThat(succeed(cluster, "keys").out().lines()).containsExactly("b");
