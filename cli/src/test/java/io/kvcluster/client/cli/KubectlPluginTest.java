@@ -81,6 +81,7 @@ class KubectlPluginTest {
                     echo '{"metadata": {"name": "west", "uid": "u1"}, "status": {"link": {"id": "0a", "role": "Secondary"}}}' ;;
                 *" get kvclusters.kvcluster.io/secret "*) echo 'Error from server (Forbidden)' >&2; exit 1 ;;
                 *" get kvclusters.kvcluster.io/"*) ;;
+                *" create token "*" -- "*) echo 'error: exactly one NAME is required, got 0' >&2; exit 1 ;;
                 *" create token "*) echo "token-of-${!#}" ;;
                 *" create "*) tee "%1$s/created" ;;
                 *" get kvclusters "*) echo shop ;;

@@ -105,7 +105,9 @@ final class PlatformSettingsE2E {
     }
 
     private void exposes(Cluster cluster) {
-        change(cluster, "{service: {type: NodePort, annotations: {example.com/a: b}}}");
+        change(
+                cluster,
+                "{security: {clientAuth: Disabled}, service: {type: NodePort, annotations: {example.com/a: b}}}");
         List<ServicePort> allocated = service(cluster).require().getSpec().getPorts();
         assertThat(allocated).hasSize(2).allMatch(port -> port.getNodePort() != null);
         assertThat(cluster.events("ExposedWithoutAuth")).hasSize(1);

@@ -23,7 +23,7 @@ final class AccessRules {
         List<AccessRule> published = situation.publishedRules();
         Stream<AccessRule> rules = situation.grants().isPresent()
                 ? toPublish(situation)
-                : published.stream().filter(rule -> !isAdmin(rule));
+                : published.stream().filter(rule -> !isAdmin(rule) && !isRemoved(situation, rule));
         // A failed read must not revoke the admin token. A deletion or another owner does.
         boolean unknown = situation
                 .admin()
@@ -53,6 +53,14 @@ final class AccessRules {
 
     static boolean hadAllKeys(SecurityState state, String identity) {
         return state.accessToAllKeys() != null && state.accessToAllKeys().contains(identity);
+    }
+
+    /** While the rules are invalid, only the removal of an identity takes effect. */
+    private static boolean isRemoved(Situation situation, AccessRule published) {
+        return situation.spec().isPresent()
+                && !published.getSource().getGenerated()
+                && situation.cluster().getSpec().security().access().stream()
+                        .noneMatch(rule -> identity(convert(rule).build()).equals(identity(published)));
     }
 
     private static Stream<AccessRule> toPublish(Situation situation) {

@@ -26,7 +26,10 @@ final class OpenAccess {
                 && defaults.clientAuth() != Security.ClientAuth.DISABLED
                 && !hadPlaintextLink(cluster)) {
             problems.add(
-                    "spec.link.credentialsSecret is not set, so the link would send all keys in plaintext; name a Secret with credentials for the other cluster, or set spec.link.allowPlaintext to true");
+                    "spec.link.credentialsSecret is not set, so the link would send all keys in plaintext; name a Secret with credentials for the other cluster"
+                            + (policy.clientAuth() == Security.ClientAuth.REQUIRED
+                                    ? ""
+                                    : ", or set spec.link.allowPlaintext to true"));
         }
         return problems;
     }

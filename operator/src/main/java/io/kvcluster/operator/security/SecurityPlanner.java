@@ -125,7 +125,9 @@ final class SecurityPlanner {
             return Optional.empty();
         }
         BindingPlan plan = new BindingPlan(situation, situation.spec().get(), trust.get());
+        TokenSecrets secrets = new TokenSecrets(situation);
         return situation.tokens().entrySet().stream()
+                .filter(secret -> !secrets.isExternal(secret.getKey()))
                 .flatMap(secret -> plan
                         .next(secret.getKey(), secret.getValue())
                         .or(() -> metadata(situation, Part.token(secret.getKey()), secret.getValue()))

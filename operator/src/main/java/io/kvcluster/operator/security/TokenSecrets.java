@@ -106,7 +106,10 @@ final class TokenSecrets {
         long now = situation.now().getEpochSecond();
         before.forEach(hash -> replaced.put(hash, now));
         replaced.keySet().removeAll(current);
-        TokenSource.Builder source = TokenSource.newBuilder().setSecret(secret).setGenerated(generated);
+        TokenSource.Builder source = TokenSource.newBuilder()
+                .setSecret(secret)
+                .setGenerated(generated)
+                .setExternal(!generated && isExternal(secret));
         rule.addAllTokenSha256(current);
         replaced.entrySet().stream()
                 .filter(token -> now < token.getValue() + overlap().toSeconds())
@@ -117,6 +120,16 @@ final class TokenSecrets {
                     source.putReplaced(token.getKey(), token.getValue());
                 });
         rule.setSource(source);
+    }
+
+    /** Returns whether another program owns the Secret, or did before it was deleted. That program may recreate it. */
+    boolean isExternal(String secret) {
+        return Optional.ofNullable(situation.tokens().get(secret))
+                .filter(slot -> slot.content().isPresent())
+                .map(Slot::isForeign)
+                .orElseGet(() -> situation.publishedRules().stream()
+                        .map(AccessRule::getSource)
+                        .anyMatch(source -> source.getSecret().equals(secret) && source.getExternal()));
     }
 
     /** Returns empty if the Secret could not be read. */
@@ -152,6 +165,11 @@ final class TokenSecrets {
         if (slot.isForeign() && name.equals(application) && applicationRule().isPresent()) {
             return slot.obstacle()
                     .map(obstacle -> obstacle.message() + ", or set spec.security.applicationSecret to false");
+        }
+        if (slot.content().isEmpty() && slot.isWritable() && isExternal(name)) {
+            return Optional.of(
+                    "Secret/" + name
+                            + " was deleted, so its token expires; recreate it, or remove and add its rule to let the operator create it");
         }
         return slot.obstacle()
                 .filter(_ -> !slot.isForeign())

@@ -197,10 +197,13 @@ class ClientAuthTest {
                 .settle();
         assertThat(world.result().state().accessToAllKeys()).containsExactly("certificate:edge", "user:admin");
 
-        world.spec("security: {access: [{user: a, secret: demo-ca, allow: [Admin]}]}")
-                .settle();
+        String invalid = "security: {access: [{user: a, secret: demo-ca, allow: [Admin]}%s]}";
+        world.spec(invalid.formatted(", {certificate: edge, allow: [Admin]}")).settle();
         assertThat(world.result().state().accessToAllKeys()).containsExactly("certificate:edge", "user:admin");
         assertThat(world.settings().getAccessCount()).isEqualTo(2);
+
+        world.spec(invalid.formatted("")).settle();
+        assertThat(world.result().state().accessToAllKeys()).containsExactly("user:admin");
     }
 
     @Test

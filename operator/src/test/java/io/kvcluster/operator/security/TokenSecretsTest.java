@@ -144,6 +144,21 @@ class TokenSecretsTest {
     }
 
     @Test
+    void aForeignSecretCanBeDeletedAndRecreated() {
+        SecuritySimulator world = new SecuritySimulator(ORDERS.replace("{access", "{clientAuth: Required, access"));
+        world.store.add(ObjectStore.Kind.SECRET, "orders-kv", Map.of("token", FIRST));
+
+        world.settle().delete("orders-kv").restartOperator().settle();
+        assertThat(world.store.items).doesNotContainKey("orders-kv");
+        assertThat(world.result().message()).contains("Secret/orders-kv was deleted");
+
+        world.store.add(ObjectStore.Kind.SECRET, "orders-kv", Map.of("token", SECOND));
+        assertThat(world.after(ObjectCache.RETRY_INTERVAL).settle().result().secured())
+                .isTrue();
+        assertThat(rule(world, "orders").getTokenSha256List()).containsExactly(hash(SECOND), hash(FIRST));
+    }
+
+    @Test
     void theNextTokenReachesClientsOnlyAfterEveryPodAcceptsIt() {
         SecuritySimulator world = SecuritySimulator.standard(ORDERS);
         String old = token(world, "orders-kv");

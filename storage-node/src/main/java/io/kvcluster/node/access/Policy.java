@@ -19,7 +19,7 @@ final class Policy {
             Reason.TLS_REQUIRED,
             "this cluster accepts only TLS (spec.security.clientAuth is Required); use HTTPS on port 8443, or gRPC with TLS on port 50051 (kv: --credentials DIR)");
     private static final Principal UNKNOWN_TOKEN = new Principal.Unknown(
-            "the token is unknown or was revoked; it must be in the Secret NAME-app, or match the secret or tokenSha256 of a rule in spec.security.access");
+            "the token is unknown or was revoked; it must be in the cluster's application Secret, or match the secret or tokenSha256 of a rule in spec.security.access");
     private static final Principal WITHDRAWN_KEY = new Principal.Unknown(
             "the ServiceAccount token's signing key or issuer is no longer trusted; use a new token");
 
