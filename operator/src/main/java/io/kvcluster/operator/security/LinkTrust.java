@@ -47,7 +47,7 @@ final class LinkTrust {
     }
 
     /** A link stays in the status until its removal from the spec is confirmed. */
-    private static boolean hasLink(Situation situation) {
+    static boolean hasLink(Situation situation) {
         return situation.spec().map(KvClusterSpec::link).isPresent()
                 || Optional.ofNullable(situation.cluster().getStatus())
                         .map(KvClusterStatus::link)

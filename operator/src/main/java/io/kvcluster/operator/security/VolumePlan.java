@@ -95,11 +95,7 @@ final class VolumePlan {
                 trust,
                 server.map(References.Server::certificate),
                 clientCas(),
-                copy(references.link(), before.flatMap(SecurityVolume::link))
-                        .or(() -> references
-                                .link()
-                                .filter(_ -> !situation.isFrozen() || last.isEmpty())
-                                .map(_ -> unusableCredentials(trust))));
+                linkCredentials(trust));
         return new NodeSecret(
                 withRevision(volume),
                 situation.policy().annotations(),
@@ -122,6 +118,18 @@ final class VolumePlan {
                         .clientCas()
                         .map(copy -> copy.content().orElse(published))
                         .orElse(List.of());
+    }
+
+    /** <b>Must</b>: a link that was removed from the spec keeps its credentials until it has been drained and has ended. */
+    private Optional<Credentials> linkCredentials(List<X509Certificate> trust) {
+        Optional<Credentials> published = before.flatMap(SecurityVolume::link);
+        if (situation.spec().map(KvClusterSpec::link).isEmpty() && LinkTrust.hasLink(situation)) {
+            return published;
+        }
+        Optional<References.Copy<Credentials>> named = situation.references().link();
+        return copy(named, published)
+                .or(() -> named.filter(_ -> !situation.isFrozen() || last.isEmpty())
+                        .map(_ -> unusableCredentials(trust)));
     }
 
     /** Makes the link fail until its Secret is valid. Without any credentials, the nodes would link in plaintext. */

@@ -3,6 +3,7 @@ package io.kvcluster.operator.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.SpecRules;
@@ -11,6 +12,7 @@ import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.proto.security.Permission;
+import io.kvcluster.security.Credentials;
 import io.kvcluster.security.Token;
 import java.time.Duration;
 import java.util.Collections;
@@ -241,6 +243,19 @@ class ClientAuthTest {
                 .singleElement()
                 .asString()
                 .contains("spec.security.clientAuth must be set");
+    }
+
+    @Test
+    void aRemovedLinkKeepsItsCredentialsUntilItHasEnded() {
+        SecuritySimulator world = SecuritySimulator.standard(
+                "link: {role: Secondary, address: 'east:50051', credentialsSecret: demo-admin}");
+        KvClusterStatus linked = Serialization.unmarshal("{\"link\": {\"id\": \"0a\"}}", KvClusterStatus.class);
+
+        world.spec("").cluster.setStatus(linked);
+        assertThat(world.reconcile().volume().link().flatMap(Credentials::token))
+                .contains(adminToken(world));
+
+        assertThat(world.settle().volume().link()).isEmpty();
     }
 
     @Test
