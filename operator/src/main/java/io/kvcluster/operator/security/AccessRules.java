@@ -21,9 +21,7 @@ final class AccessRules {
             return List.of();
         }
         List<AccessRule> published = situation.publishedRules();
-        Stream<AccessRule> rules = situation.grants().isPresent()
-                ? toPublish(situation)
-                : published.stream().filter(rule -> !isAdmin(rule) && !isRemoved(situation, rule));
+        Stream<AccessRule> rules = toPublish(situation);
         // A failed read must not revoke the admin token. A deletion or another owner does.
         boolean unknown = situation
                 .admin()
@@ -56,6 +54,10 @@ final class AccessRules {
     }
 
     /** While the rules are invalid, only the removal of an identity takes effect. */
+    static boolean isRetained(Situation situation, AccessRule published) {
+        return !isAdmin(published) && !isRemoved(situation, published);
+    }
+
     private static boolean isRemoved(Situation situation, AccessRule published) {
         return situation.spec().isPresent()
                 && !published.getSource().getGenerated()
@@ -65,6 +67,9 @@ final class AccessRules {
 
     private static Stream<AccessRule> toPublish(Situation situation) {
         TokenSecrets secrets = new TokenSecrets(situation);
+        if (situation.grants().isEmpty()) {
+            return situation.retainedRules().stream().map(rule -> withCurrentTokens(rule, secrets));
+        }
         Stream<AccessRule> listed = situation.rules().stream()
                 .filter(rule -> !isWithheld(situation, rule))
                 .map(rule -> withTokens(rule, secrets, false));
@@ -120,6 +125,16 @@ final class AccessRules {
         if (access.secret() != null) {
             secrets.addTokens(rule, access.secret(), generated);
         }
+        return rule.build();
+    }
+
+    private static AccessRule withCurrentTokens(AccessRule published, TokenSecrets secrets) {
+        if (!published.hasSource()) {
+            return published;
+        }
+        AccessRule.Builder rule = published.toBuilder().clearTokenSha256();
+        secrets.addTokens(
+                rule, published.getSource().getSecret(), published.getSource().getGenerated());
         return rule.build();
     }
 

@@ -85,6 +85,15 @@ record Situation(
         return lastNode.map(secret -> secret.settings().getAccessList()).orElse(List.of());
     }
 
+    /** Returns the published rules that stay because the spec has no valid ones. Their Secrets are still followed. */
+    List<AccessRule> retainedRules() {
+        return grants.isPresent()
+                ? List.of()
+                : publishedRules().stream()
+                        .filter(rule -> AccessRules.isRetained(this, rule))
+                        .toList();
+    }
+
     /** Returns whether the modes and the stage must stay as they are. Certificates and rules are updated regardless. */
     boolean isFrozen() {
         return spec.map(KvClusterSpec::paused).orElse(true);

@@ -1,6 +1,7 @@
 package io.kvcluster.operator.security;
 
 import io.kvcluster.crd.Access;
+import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Security;
 import io.kvcluster.operator.resources.Durations;
@@ -41,6 +42,9 @@ final class TokenSecrets {
                     .map(Access::secret)
                     .filter(Objects::nonNull)
                     .forEach(names::add);
+            situation.retainedRules().stream()
+                    .filter(AccessRule::hasSource)
+                    .forEach(rule -> names.add(rule.getSource().getSecret()));
         }
         return names;
     }
@@ -149,6 +153,7 @@ final class TokenSecrets {
     private Duration overlap() {
         return situation
                 .grants()
+                .or(() -> situation.spec().map(KvClusterSpec::security))
                 .map(Security::tokenOverlap)
                 .flatMap(Durations::parse)
                 .orElse(DEFAULT_OVERLAP);

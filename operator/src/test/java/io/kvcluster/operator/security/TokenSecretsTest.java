@@ -12,6 +12,7 @@ import io.kvcluster.security.Token;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,6 +142,24 @@ class TokenSecretsTest {
         world.after(Duration.ofMinutes(1)).settle();
         assertThat(rule(world, "orders").getTokenSha256List()).containsExactly(hash(SECOND));
         assertThat(world.store.data("orders-kv")).isEqualTo(Map.of("token", SECOND));
+    }
+
+    @Test
+    void invalidRulesDelayNoRotation() {
+        SecuritySimulator world = new SecuritySimulator(ORDERS.replace("{access", "{clientAuth: Required, access"));
+        world.store.add(ObjectStore.Kind.SECRET, "orders-kv", Map.of("token", FIRST));
+        world.lastValid = Optional.of(world.settle().cluster.getSpec());
+        world.spec(ORDERS.replace("]}]", "]}, {user: a, secret: demo-ca, allow: [Admin]}]"))
+                .settle();
+
+        set(world, "orders-kv", "token", SECOND).reconcile();
+        assertThat(rule(world, "orders").getTokenSha256List()).containsExactly(hash(SECOND), hash(FIRST));
+        world.delete(APP).after(ObjectCache.RETRY_INTERVAL).settle();
+        world.after(Duration.ofMinutes(10)).restartOperator().settle();
+
+        assertThat(users(world)).containsExactly("admin", APP, "orders");
+        assertThat(rule(world, "orders").getTokenSha256List()).containsExactly(hash(SECOND));
+        assertThat(rule(world, APP).getTokenSha256List()).containsExactly(hash(token(world, APP)));
     }
 
     @Test
