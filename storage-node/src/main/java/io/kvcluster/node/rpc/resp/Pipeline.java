@@ -140,6 +140,9 @@ final class Pipeline {
             } else if (first != null && !first.running && (first.deferred ? output.isEmpty() : followsAll(first))) {
                 start(first);
             } else {
+                if (first == null) {
+                    batches.onIdle();
+                }
                 return;
             }
         }
@@ -225,7 +228,6 @@ final class Pipeline {
     private void startBatch(List<Entry> batch) {
         batch.forEach(each -> each.running = true);
         programs.run(clientOf(batch), callsOf(batch), List.of(), result -> {
-            batches.onEnded();
             switch (result) {
                 case Programs.Replies replies -> finish(batch, Lists.transform(replies.each(), Response::of));
                 case Programs.Failed failed
@@ -253,7 +255,6 @@ final class Pipeline {
     }
 
     private void finish(List<Entry> batch, List<Response> replies) {
-        batches.onEnded();
         if (closed) {
             batch.forEach(each -> each.memory.close());
             return;
@@ -320,6 +321,7 @@ final class Pipeline {
     /** Drops the commands that have not started. */
     void close() {
         closed = true;
+        batches.onIdle();
         entries.stream().filter(each -> !each.running).forEach(each -> each.memory.close());
         entries.clear();
         ready.clear();

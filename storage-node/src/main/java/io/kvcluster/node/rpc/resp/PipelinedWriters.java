@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the connections of a node that have many writes waiting. A transaction costs far more CPU time than single writes, so
+ * Counts the connections of a node that are running a pipeline of many writes. A transaction costs far more CPU time than single writes, so
  * it pays only while these connections are too few to keep the node busy. Thread-safe.
  */
 final class PipelinedWriters {
@@ -23,16 +23,18 @@ final class PipelinedWriters {
         this.manyUntilNanos = clock.nanos();
     }
 
-    /** Adds a connection until {@link #leave}, and returns whether there have recently been only few. */
-    boolean enter() {
-        long nowNanos = clock.nanos();
-        if (count.incrementAndGet() > FEW) {
-            manyUntilNanos = nowNanos + MEMORY_NANOS;
-        }
-        return nowNanos - manyUntilNanos >= 0;
+    void enter() {
+        count.incrementAndGet();
     }
 
     void leave() {
-        count.decrementAndGet();
+        if (count.getAndDecrement() > FEW) {
+            manyUntilNanos = clock.nanos() + MEMORY_NANOS;
+        }
+    }
+
+    /** Whether there have recently been only few. */
+    boolean areFew() {
+        return count.get() <= FEW && clock.nanos() - manyUntilNanos >= 0;
     }
 }

@@ -23,10 +23,9 @@ final class StrictBatches {
     record Batch(int size, boolean asReads) {}
 
     private final PipelinedWriters writers;
-    private boolean isWriter;
 
-    /** The first batch of a burst is no transaction, so that connections which start together count each other in time. */
-    private boolean hadManyWrites;
+    /** From the first time that many writes wait, until no command does. */
+    private boolean isWriter;
 
     /** Shrinks while runs of reads end early, because the rest of their work is lost. */
     private int maxReads = Integer.MAX_VALUE;
@@ -35,7 +34,7 @@ final class StrictBatches {
         this.writers = writers;
     }
 
-    /** Call {@link #onEnded} when the batch has ended. */
+    /** Call {@link #onIdle} when no command is left. */
     Batch choose(List<Step> waiting) {
         int onOneKey = 0;
         while (onOneKey < waiting.size()
@@ -44,10 +43,12 @@ final class StrictBatches {
             onOneKey++;
         }
         int merged = transactionSize(waiting);
-        boolean announced = hadManyWrites;
-        hadManyWrites = merged > onOneKey;
-        isWriter = hadManyWrites;
-        if (isWriter && writers.enter() && announced) {
+        if (merged > onOneKey && !isWriter) {
+            // The first batch of a burst is no transaction, so that connections which start together count each other
+            // in time.
+            isWriter = true;
+            writers.enter();
+        } else if (merged > onOneKey && writers.areFew()) {
             return new Batch(merged, false);
         }
         int reads = 0;
@@ -92,7 +93,7 @@ final class StrictBatches {
     }
 
     /** Idempotent. */
-    void onEnded() {
+    void onIdle() {
         if (isWriter) {
             isWriter = false;
             writers.leave();

@@ -321,6 +321,21 @@ class RespConnectionTest {
     }
 
     @Test
+    void theSlowEndsOfManyPipelinesStillCountAsManyWriters() {
+        Stream.generate(this::connectStrictly).limit(9).forEach(client -> client.send(each(9, "SET k%d 1")));
+        for (int i = 0; i < 3; i++) {
+            respondToPass(_ -> APPLIED);
+        }
+        world.runForMillis(1_100);
+        pending.clear();
+
+        connectStrictly().send(each(16, "SET k%d 1"));
+        respondToPass(_ -> APPLIED);
+
+        assertThat(command(pending.getFirst())).isInstanceOf(Command.Put.class);
+    }
+
+    @Test
     void aForbiddenWriteDoesNotFailTheOthersOfItsBatch() {
         Outcome forbidden = new Outcome.NotApplied(Reason.FORBIDDEN, false, "no");
         MemoryConnection client = connectStrictly().send(each(9, "SET k%d 1"));
