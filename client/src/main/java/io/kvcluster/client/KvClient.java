@@ -227,7 +227,7 @@ public final class KvClient implements AutoCloseable {
                 Txn.builder()
                         .increment(key, Increment.by(by).lasting(options.ttl()))
                         .build(),
-                options);
+                options.lasting(Duration.ZERO));
     }
 
     /** Runs a transaction at {@link Level#STRONG}, with the timeout, the replication mode and the idempotency key of the options. After an unknown outcome, it is sent again safely until the timeout. */
@@ -237,6 +237,7 @@ public final class KvClient implements AutoCloseable {
 
     /** The asynchronous form of {@link #txn}. */
     public CompletableFuture<TxnOutcome> txnAsync(Txn txn, RequestOptions options) {
+        options.rejectKeyOptions("a transaction");
         return withInFlightLimit(failure -> Messages.txnFailure(txn, failure), () -> transactions.send(txn, options));
     }
 
@@ -263,6 +264,8 @@ public final class KvClient implements AutoCloseable {
      * item succeeds or fails independently. Items with the same key run in order.
      *
      * <p>The level, the replication mode and the timeout of the options apply to the whole batch. Each item has its own context and TTL.
+     *
+     * @throws IllegalArgumentException if the options have a TTL, a causal context or an idempotency key
      */
     public List<Outcome> batch(List<BatchItem> items, RequestOptions options) {
         return outcomes(conditionalBatch(items, options));
@@ -350,6 +353,7 @@ public final class KvClient implements AutoCloseable {
     /** The asynchronous form of {@link #conditionalBatch}. */
     public CompletableFuture<List<BatchOutcome>> conditionalBatchAsync(List<BatchItem> items, RequestOptions options) {
         options.rejectIdempotencyKey("a batch");
+        options.rejectKeyOptions("a batch");
         return withInFlightLimit(
                 failure -> items.stream()
                         .map(item -> BatchOutcome.failed(item, failure))

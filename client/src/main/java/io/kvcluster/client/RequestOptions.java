@@ -140,6 +140,15 @@ public record RequestOptions(
         return resend instanceof Resend.Idempotent idempotent ? idempotent.key() : Optional.empty();
     }
 
+    /** For a call whose operations have their own TTLs and causal contexts. */
+    void rejectKeyOptions(String call) {
+        if (!ttl.isZero() || !context.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the options have " + (ttl.isZero() ? "a causal context" : "the TTL " + ttl) + ", but " + call
+                            + " takes that only from each operation");
+        }
+    }
+
     /** For a call that sends several different requests. */
     void rejectIdempotencyKey(String call) {
         if (idempotencyKey().isPresent()) {

@@ -20,6 +20,7 @@ record Transact(KvClient client, ClientContext engine) {
 
     TxnOutcome run(Consumer<TxnScope> function, RequestOptions options) {
         options.rejectIdempotencyKey("transact");
+        options.rejectKeyOptions("transact");
         long deadlineNanos = engine.nanoTime() + options.timeout().toNanos();
         Supplier<RequestOptions> timed = () -> options.at(Level.STRONG)
                 .within(Duration.ofNanos(Math.max(MIN_TIMEOUT_NANOS, deadlineNanos - engine.nanoTime())));

@@ -1,8 +1,10 @@
 package io.kvcluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,19 @@ class ConditionalBatchTest {
                 .isInstanceOfSatisfying(
                         WriteOutcome.NotApplied.class,
                         refused -> assertThat(refused.reason()).isEqualTo("VERSION_MISMATCH"));
+    }
+
+    @Test
+    void optionsThatBelongToOneKeyAreRefusedInsteadOfIgnored() {
+        RequestOptions lasting = RequestOptions.DEFAULT.lasting(Duration.ofSeconds(5));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> client.batch(List.of(PUT_IF_ABSENT), lasting))
+                .withMessageContainingAll("PT5S", "a batch");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> client.batch(List.of(PUT_IF_ABSENT), RequestOptions.DEFAULT.after(KEY)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> client.txn(Txn.builder().put(KEY, KEY).build(), lasting));
+        assertThatIllegalArgumentException().isThrownBy(() -> client.transact(scope -> scope.put(KEY, KEY), lasting));
     }
 
     /** The fake node returns the key as the context. */
