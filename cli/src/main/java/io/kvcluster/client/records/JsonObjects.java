@@ -93,7 +93,7 @@ final class JsonObjects implements Closeable {
             String name = parser.currentName();
             JsonToken value = parser.nextToken();
             if (name.equals("kvs") && value == JsonToken.START_ARRAY && members.hasOnly(ENVELOPE)) {
-                partial |= members.peek("more").equals("true");
+                partial = members.peek("more").equals("true");
                 members.drop(ENVELOPE);
                 members.put("header", new RecordFields.Field(RecordFields.Kind.OTHER, ""));
                 return members;
@@ -151,7 +151,7 @@ final class JsonObjects implements Closeable {
         return objects;
     }
 
-    /** Returns whether an etcd response indicated that more keys follow. */
+    /** Returns whether the last etcd response indicated that more keys follow. */
     boolean isPartial() {
         return partial;
     }

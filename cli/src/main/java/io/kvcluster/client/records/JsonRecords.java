@@ -36,6 +36,7 @@ final class JsonRecords implements RecordSource {
         Optional<RecordFields> next = objects.next();
         if (next.isEmpty()) {
             rejectKeysOnlyExport();
+            rejectPartialExport();
             return Optional.empty();
         }
         RecordFields members = next.get();
@@ -72,10 +73,6 @@ final class JsonRecords implements RecordSource {
     @Override
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        if (objects.isPartial()) {
-            warnings.add(
-                    "the etcd export is incomplete: it has \"more\": true. Export again without --limit, or also import the remaining pages");
-        }
         if (valuesLookEncoded
                 && hasValue
                 && form == RecordSchema.PLAIN
@@ -102,6 +99,13 @@ final class JsonRecords implements RecordSource {
         if (form == RecordSchema.ETCD && keysWithoutValues && options.format() == InputFormat.AUTO) {
             throw new IOException(
                     "no record has a value; the export may have been made with --keys-only. If all values are empty, use --format etcd");
+        }
+    }
+
+    private void rejectPartialExport() throws IOException {
+        if (objects.isPartial() && !options.ignored().contains("more")) {
+            throw new IOException(
+                    "the etcd export is incomplete: it ends with \"more\": true. Export again without --limit, or pass --ignore more to import one page");
         }
     }
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class SuspiciousInputTest {
     private record Result(List<String> records, List<String> warnings) {}
 
-    private static Result read(String text, ReadOptions.Values values) throws IOException {
-        ReadOptions options = new ReadOptions(InputFormat.AUTO, Optional.empty(), values, Set.of());
+    private static Result read(String text, ReadOptions.Values values, String... ignored) throws IOException {
+        ReadOptions options = new ReadOptions(InputFormat.AUTO, Optional.empty(), values, Set.of(ignored));
         byte[] bytes = text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
         try (RecordSource source = RecordSource.open(new ByteArrayInputStream(bytes), "input", options)) {
             List<String> records = new ArrayList<>();
@@ -46,14 +46,15 @@ class SuspiciousInputTest {
     }
 
     @Test
-    void aPartialEtcdExportCausesAWarning() throws IOException {
+    void aPartialEtcdExportIsRefusedUnlessItsLastPageFollows() throws IOException {
         String kvs = "'kvs':[{'key':'YQ==','mod_revision':2,'value':'MQ=='}]";
-        assertThat(read("{'header':{}," + kvs + ",'more':true,'count':9}").warnings())
-                .singleElement()
-                .asString()
-                .contains("incomplete");
-        assertThat(read("{'more':true,'header':{}," + kvs + "}").warnings()).hasSize(1);
-        assertThat(read("{'header':{}," + kvs + ",'count':1}").warnings()).isEmpty();
+        String page = "{'header':{}," + kvs + ",'more':true,'count':9}";
+        for (String partial : List.of(page, "{'more':true,'header':{}," + kvs + "}")) {
+            assertThatThrownBy(() -> read(partial)).hasMessageContainingAll("incomplete", "--ignore more");
+        }
+        assertThat(read(page + "\n{'header':{}," + kvs + ",'count':1}").records())
+                .hasSize(2);
+        assertThat(read(page, ReadOptions.Values.TEXT, "more").records()).containsExactly("a=1");
     }
 
     @Test
