@@ -358,6 +358,17 @@ groups:
           summary: "Node {{ $labels.namespace }}/{{ $labels.pod }} cannot load its security settings"
           description: "The node keeps its previous certificates and rules, so renewals and revocations do not reach it. Its log and the Secured condition name the invalid file."
           runbook_url: "docs/reference/alerts.md#kvsecurityreloadfailing"
+      - alert: KvUnsafeSettingAdded
+        # A setting can be deliberate, so only its appearance alerts.
+        expr: |
+          max by (namespace, cluster) (kvcluster_operator_unsafe_settings)
+            > min by (namespace, cluster) (min_over_time(kvcluster_operator_unsafe_settings[1h]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has given up a guarantee"
+          description: "Within the last hour, a setting became weaker than its default. status.unsafeSettings gives the risk and the remedy: kubectl describe kvc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          runbook_url: "docs/reference/alerts.md#kvunsafesettingadded"
       - alert: KvClientsRejected
         expr: sum by (namespace, cluster, reason) (rate(kvstore_auth_rejections_total{enforced="true"}[5m])) > 0.1
         for: 15m

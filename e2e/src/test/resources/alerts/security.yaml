@@ -14,6 +14,14 @@ tests:
       - {eval_time: 55m, exp_samples: [{labels: '{alertname="KvCertificateExpiring", cluster="stopped"}', value: 1}], expr: &firing 'count by (alertname, cluster) (ALERTS{alertstate="firing"})'}
       - {eval_time: 130m, exp_samples: [{labels: '{alertname="KvCertificateExpiring", cluster="c"}', value: 1}], expr: *firing}
       - {eval_time: 145m, exp_samples: [], expr: *firing}
+  - name: a new unsafe setting alerts for an hour, and one that a cluster always had does not
+    interval: 1m
+    input_series:
+      - {series: 'kvcluster_operator_unsafe_settings{namespace="a", cluster="opened"}', values: 0x10 1x90}
+      - {series: 'kvcluster_operator_unsafe_settings{namespace="a", cluster="open"}', values: 2x101}
+    promql_expr_test:
+      - {eval_time: 20m, exp_samples: [{labels: '{alertname="KvUnsafeSettingAdded", cluster="opened"}', value: 1}], expr: *firing}
+      - {eval_time: 80m, exp_samples: [], expr: *firing}
   - name: a short-lived certificate alerts only in the last quarter of its lifetime
     interval: 1m
     input_series:

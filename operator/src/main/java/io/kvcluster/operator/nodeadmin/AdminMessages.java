@@ -80,7 +80,8 @@ final class AdminMessages {
                 new SecurityReport(status.getSecurity(), overTls),
                 status.getRefusedRedisCommandsList().stream()
                         .map(each -> new NodeReport.RefusedRedisCommand(each.getCommand(), each.getCause()))
-                        .toList());
+                        .toList(),
+                status.getRepair().getPossibleLosses() > 0);
     }
 
     private static Optional<PartitionHealth> health(NodeStatus status) {

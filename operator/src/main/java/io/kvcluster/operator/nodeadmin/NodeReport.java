@@ -33,6 +33,7 @@ import java.util.Set;
  * @param restore the node's share of a restore; empty until it has an assignment
  * @param siblings empty for releases that cannot count them
  * @param refusedRedisCommands those of the last hour
+ * @param possibleLoss whether a repair since the start could not rule out the loss of acknowledged writes
  */
 public record NodeReport(
         String name,
@@ -60,7 +61,8 @@ public record NodeReport(
         LinkReport link,
         Optional<SiblingCount> siblings,
         SecurityReport security,
-        List<RefusedRedisCommand> refusedRedisCommands) {
+        List<RefusedRedisCommand> refusedRedisCommands,
+        boolean possibleLoss) {
     public NodeReport {
         refusedRedisCommands = List.copyOf(refusedRedisCommands);
         peers = Map.copyOf(peers);
@@ -281,7 +283,8 @@ public record NodeReport(
                 link.withoutLoad(),
                 siblings,
                 security,
-                refusedRedisCommands);
+                refusedRedisCommands,
+                possibleLoss);
     }
 
     /** The message of a problem can name a different object after each attempt. */

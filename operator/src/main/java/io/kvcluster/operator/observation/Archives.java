@@ -10,6 +10,8 @@ import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodArchives;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.ring.Ring;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,21 +62,25 @@ public record Archives(Observation observation) {
         return reports;
     }
 
-    /** Warns while a cluster has no keys, but its archive has another cluster of its name. */
+    /** Warns if the archive has another cluster of this name. Clients may write before anyone has seen that. */
     public Optional<Wait> earlierCluster() {
-        boolean empty = observation.spec().restoreSource().isEmpty()
-                && observation.pods().values().stream()
-                        .flatMap(pod -> pod.report().stream())
-                        .allMatch(report -> report.load().keys() == 0);
+        boolean empty = observation.pods().values().stream()
+                .flatMap(pod -> pod.report().stream())
+                .allMatch(report -> report.load().keys() == 0);
+        boolean young = Optional.ofNullable(observation.cluster().getMetadata().getCreationTimestamp())
+                .filter(created ->
+                        observation.now().isBefore(Instant.parse(created).plus(Duration.ofDays(1))))
+                .isPresent();
+        boolean mayReplaceOne = observation.spec().restoreSource().isEmpty() && (empty || young);
         return reports().values().stream()
-                .filter(report -> empty && report.getNamesakesCount() > 0)
+                .filter(report -> mayReplaceOne && report.getNamesakesCount() > 0)
                 .findFirst()
                 .map(
                         report -> new Wait(
                                 Check.EARLIER_CLUSTER_ARCHIVED,
                                 "spec.backup",
-                                "this cluster is empty, and " + String.join("; ", report.getNamesakesList()),
-                                "if this cluster replaces one that was lost, restore that one; otherwise, the warning ends with the first write"));
+                                "this cluster started empty, and " + String.join("; ", report.getNamesakesList()),
+                                "if this cluster replaces one that was lost, restore that one; otherwise, the warning ends once the cluster has keys and is a day old"));
     }
 
     /** Returns the source of a restore that is loading or can still start. */

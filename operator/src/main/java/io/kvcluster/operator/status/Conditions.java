@@ -11,6 +11,7 @@ import io.kvcluster.crd.LinkState;
 import io.kvcluster.crd.Operation;
 import io.kvcluster.crd.S3Location;
 import io.kvcluster.crd.SecurityState;
+import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Check.Effect;
@@ -258,6 +259,18 @@ final class Conditions {
                     field
                             + ".s3.endpoint uses http, so the archive's data is transferred unencrypted. Use https, with ca.crt in the Secret if the server has a private certificate authority");
         });
+        world.stream()
+                .flatMap(each -> each.pods().values().stream())
+                .flatMap(pod -> pod.report().stream())
+                .filter(NodeReport::possibleLoss)
+                .map(NodeReport::name)
+                .reduce((first, second) -> first + ", " + second)
+                .ifPresent(pods -> {
+                    reasons.add("PossibleLoss");
+                    messages.add(
+                            "a repair on " + pods
+                                    + " could not rule out the loss of acknowledged writes; the log names the partitions. Compare the data with a backup, and then restart the pod to end this warning");
+                });
         RedisRefusals.describe(world.stream()
                         .flatMap(each -> each.pods().values().stream())
                         .flatMap(pod -> pod.report().stream()))

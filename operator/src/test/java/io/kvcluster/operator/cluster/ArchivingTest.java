@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.ArchiveClaim;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.status.ConditionEvents;
@@ -157,6 +158,23 @@ class ArchivingTest {
                 .startsWith("False");
         assertThat(withFirst(ArchiveStatus.newBuilder().addAllSnapshotPending(FIRST)))
                 .startsWith("False SnapshotPending");
+    }
+
+    @Test
+    void anEarlierClusterIsReportedForADayEvenIfClientsWrite() {
+        cluster.applySpec(spec(S3)).run();
+        cluster.world.cluster().getMetadata().setCreationTimestamp(FakeKubernetes.NOW.toString());
+        cluster.modifyReports((_, report) -> {
+                    report.archive = Optional.of(ArchiveStatus.newBuilder()
+                            .addNamesakes("its archive has 0a")
+                            .build());
+                    report.load = new NodeReport.Load(1, 0, 0, 0, 0, 0);
+                })
+                .run();
+        assertThat(condition(cluster, "Warning").getReason()).isEqualTo("EarlierClusterArchived");
+
+        later(24 * 3600);
+        assertThat(condition(cluster.run(), "Warning").getStatus()).isEqualTo("False");
     }
 
     @Test

@@ -61,6 +61,7 @@ public final class ReportBuilder {
     public SecurityReport security = SecurityReport.NONE;
 
     public List<RefusedRedisCommand> refusedRedisCommands = List.of();
+    public boolean possibleLoss;
 
     public ReportBuilder(String name, String storeId) {
         this.name = name;
@@ -99,6 +100,7 @@ public final class ReportBuilder {
                 new LinkReport(supportsLinks, supportsDrainRequests, link),
                 siblings,
                 security,
-                refusedRedisCommands);
+                refusedRedisCommands,
+                possibleLoss);
     }
 }

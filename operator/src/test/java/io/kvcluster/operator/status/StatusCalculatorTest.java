@@ -263,6 +263,15 @@ class StatusCalculatorTest {
     }
 
     @Test
+    void aPossibleLossIsAWarningThatNamesThePod() {
+        KvClusterStatus status =
+                status(FakeKubernetes.settled(SPEC).edit("demo-1", report -> report.possibleLoss = true));
+
+        assertThat(conditions(status)).contains("Warning=True PossibleLoss");
+        assertThat(condition(status, "Warning").getMessage()).startsWith("a repair on demo-1 could not");
+    }
+
+    @Test
     void refusedRedisCommandsOfAllNodesAreOneWarning() {
         KvClusterStatus status = status(FakeKubernetes.settled(SPEC)
                 .edit(

@@ -129,6 +129,7 @@ public final class RepairService implements RepairAccess {
                 .setBytesMoved(totals.bytesMoved())
                 .setDamagedRecords(report.damaged())
                 .setDamagedRepaired(totals.corruptRepaired())
+                .setPossibleLosses(totals.possibleLosses())
                 .setScrub(encode(report.scrub()));
         for (RepairReport.RunningSession running : report.running()) {
             status.addRunning(RepairStatus.Running.newBuilder()

@@ -105,7 +105,8 @@ public final class RepairMetrics {
                 of(exchanges[SessionOutcome.FAILED.ordinal()]),
                 (long) keys.get(),
                 (long) bytes.get(),
-                (long) corrupt.get());
+                (long) corrupt.get(),
+                (long) losses.get());
     }
 
     private static long of(CounterDataPoint counter) {
@@ -120,5 +121,6 @@ public final class RepairMetrics {
             long exchangesFailed,
             long keysRepaired,
             long bytesMoved,
-            long corruptRepaired) {}
+            long corruptRepaired,
+            long possibleLosses) {}
 }
