@@ -325,7 +325,7 @@ groups:
           runbook_url: "docs/reference/alerts.md#kvlinkdelayscollection"
       - alert: KvCertificateExpiring
         # The nodes report the certificates in use, even without the operator. The operator also covers stopped clusters.
-        # cert-manager renews when a third of the lifetime is left. Earlier releases report no lifetime.
+        # cert-manager renews when a third of the lifetime is left.
         expr: |
           min by (namespace, cluster, certificate) (
             (kvstore_certificate_expiry_timestamp_seconds

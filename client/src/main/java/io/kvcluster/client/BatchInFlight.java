@@ -62,20 +62,6 @@ final class BatchInFlight {
         return result;
     }
 
-    /** Fails the writes without sending them, and runs the reads. */
-    CompletableFuture<List<BatchOutcome>> startWithoutWrites(CallFailure refusal) {
-        List<Integer> reads = new ArrayList<>();
-        for (int i = 0; i < items.size(); i++) {
-            if (items.get(i) instanceof BatchItem.Get) {
-                reads.add(i);
-            } else {
-                outcomes.set(i, failedOutcome(i, refusal));
-            }
-        }
-        sendRound(reads);
-        return result;
-    }
-
     private void sendRound(List<Integer> pending) {
         if (pending.isEmpty()) {
             finish();

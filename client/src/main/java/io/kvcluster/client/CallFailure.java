@@ -137,22 +137,6 @@ record CallFailure(
         return new CallFailure(reason.name(), message, true, false, false);
     }
 
-    /**
-     * Returns a retryable NOT_BUILT if this is how an earlier release rejects a transaction, and otherwise this failure. A
-     * session calls the operation invalid, which a {@link Txn} never is, and a unary call is unimplemented.
-     */
-    CallFailure ofTransaction(String node) {
-        boolean unimplemented = reason.equals(ClientReason.PROTOCOL.name()) && nothingApplied && !retryable;
-        return unimplemented || reason.equals(Reason.INVALID_OPERATION.name())
-                ? new CallFailure(
-                        Reason.NOT_BUILT.name(),
-                        node + " does not support transactions; check that it is a kvcluster node, and upgrade it",
-                        true,
-                        true,
-                        false)
-                : this;
-    }
-
     boolean isMismatch() {
         return reason.equals(Reason.VERSION_MISMATCH.name());
     }

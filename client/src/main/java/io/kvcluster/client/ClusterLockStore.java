@@ -1,7 +1,6 @@
 package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.proto.kv.Reason;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,20 +76,9 @@ final class ClusterLockStore implements LockStore {
             return new ConditionalOutcome.Ended(
                     new WriteOutcome.NotApplied(ClientReason.CLIENT_CLOSED.name(), "the client was closed", false));
         }
-        // A cluster that is being upgraded has no receipts yet. The lock is also safe without them.
-        return await(
-                        timeoutNanos,
-                        timed -> request.apply(timed.idempotent())
-                                .thenCompose(outcome -> isNotBuilt(outcome)
-                                        ? request.apply(timed)
-                                        : CompletableFuture.completedFuture(outcome)))
+        return await(timeoutNanos, timed -> request.apply(timed.idempotent()))
                 .orElseGet(() -> new ConditionalOutcome.Ended(
                         new WriteOutcome.Unknown(ClientReason.NO_ANSWER.name(), "no response in time")));
-    }
-
-    private static boolean isNotBuilt(ConditionalOutcome outcome) {
-        return outcome instanceof ConditionalOutcome.Ended(WriteOutcome.NotApplied refused)
-                && refused.reason().equals(Reason.NOT_BUILT.name());
     }
 
     @Override

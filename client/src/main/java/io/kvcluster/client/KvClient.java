@@ -55,7 +55,6 @@ import org.jspecify.annotations.Nullable;
 public final class KvClient implements AutoCloseable {
     private final ClientContext engine;
     private final Targets targets;
-    private final LinkCheck linkCheck;
     private final TxnCalls transactions;
     private final Watches watches;
     private final PrefixReads prefixReads;
@@ -75,10 +74,9 @@ public final class KvClient implements AutoCloseable {
         Discovery discovery = new Discovery(nodes, nanoTime);
         this.engine = new ClientContext(nodes, discovery, timer, nanoTime, new Random());
         this.targets = new Targets(nodes);
-        this.linkCheck = new LinkCheck(engine, targets);
-        this.transactions = new TxnCalls(engine, targets, linkCheck);
+        this.transactions = new TxnCalls(engine, targets);
         this.watches = new Watches(engine);
-        this.prefixReads = new PrefixReads(this, nanoTime, config.maxInFlight());
+        this.prefixReads = new PrefixReads(this);
         this.inFlightPermits = new Semaphore(config.maxInFlight());
         this.network = network;
         discovery.start(timer);
@@ -358,10 +356,7 @@ public final class KvClient implements AutoCloseable {
                 failure -> items.stream()
                         .map(item -> BatchOutcome.failed(item, failure))
                         .toList(),
-                () -> {
-                    BatchInFlight batch = new BatchInFlight(engine, items, options);
-                    return linkCheck.guard(options, batch::start, batch::startWithoutWrites);
-                });
+                () -> new BatchInFlight(engine, items, options).start());
     }
 
     private static List<Outcome> outcomes(List<BatchOutcome> results) {
@@ -537,8 +532,7 @@ public final class KvClient implements AutoCloseable {
 
     /**
      * Like {@link #keys(ByteString, ByteString, int, Duration)}, but also reads each key at quorum. The page is not a
-     * snapshot, and also ends at about 1 MiB of values. If the node runs an earlier release, the client reads the keys
-     * itself.
+     * snapshot, and also ends at about 1 MiB of values.
      *
      * @param after {@link ValuePage#next} of the previous page, or any key to start after; empty for the first page
      * @param most the maximum number of keys, 1 to 1000
@@ -732,8 +726,7 @@ public final class KvClient implements AutoCloseable {
                     return ended.apply(Messages.applied(response));
                 },
                 failed);
-        return linkCheck.guard(
-                options, call::start, refusal -> CompletableFuture.completedFuture(failed.apply(refusal)));
+        return call.start();
     }
 
     /** At the other levels, a write that applies twice would break linearizability. */

@@ -61,10 +61,6 @@ final class MemberTarget implements RetryingCall.Target {
             switch (answer) {
                 case UnaryCall.CallResult.Success(RelayResponse response, Node unused) ->
                     callback.accept(parsed(method, response, member));
-                // Earlier releases have no RelayService.
-                case UnaryCall.CallResult.Failed(CallFailure failure, Node unused)
-                when failure.reason().equals(ClientReason.PROTOCOL.name()) ->
-                    member.send(method, request, timeoutNanos, traceparent, callback);
                 case UnaryCall.CallResult.Failed(CallFailure failure, Node unused) ->
                     callback.accept(new UnaryCall.CallResult.Failed<>(toMemberFailure(failure, member, relay), member));
             }

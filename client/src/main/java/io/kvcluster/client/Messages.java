@@ -44,7 +44,7 @@ final class Messages {
                 .build();
     }
 
-    /** Also sets the remaining time as the TTL, for nodes of earlier releases. */
+    /** Also sets the remaining time as the TTL, which the API requires. */
     static PutRequest withExpiry(Instant expiresAt, PutRequest put) {
         long millis = Math.max(1, expiresAt.toEpochMilli());
         return put.toBuilder()

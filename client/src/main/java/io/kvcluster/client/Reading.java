@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of {@link KvClient#read}: an outcome and the expiry times of its values, by the cluster's clock. Nodes of
- * earlier releases report no expiry.
+ * The result of {@link KvClient#read}: an outcome and the expiry times of its values, by the cluster's clock.
  *
  * @param expiresAt the expiry of the value; empty if it never expires or was not found
  * @param siblingsExpireAt the expiry of each of {@link GetOutcome.Found#siblings}, in the same order

@@ -43,13 +43,10 @@ public final class ReplicaListings {
                 .toList();
     }
 
-    /**
-     * Requests a page at the store's advertised address. Responses of earlier releases have no store ID and are
-     * accepted.
-     */
+    /** Requests a page at the store's advertised address. */
     public CompletableFuture<Answer<ListKeysResponse>> page(String storeId, ListKeysRequest request, Duration timeout) {
         return client.query(storeId, KvServiceGrpc.getListKeysMethod(), request, timeout)
-                .thenApply(response -> verified(response, storeId, true));
+                .thenApply(response -> verified(response, storeId));
     }
 
     /**
@@ -60,16 +57,15 @@ public final class ReplicaListings {
     public CompletableFuture<Answer<ListKeysResponse>> pageThroughSeed(
             int seed, String storeId, ListKeysRequest request, Duration timeout) {
         return client.querySeed(seed, KvServiceGrpc.getListKeysMethod(), request, timeout)
-                .thenApply(response -> verified(response, storeId, false));
+                .thenApply(response -> verified(response, storeId));
     }
 
-    private Answer<ListKeysResponse> verified(Answer<ListKeysResponse> response, String storeId, boolean ownAddress) {
+    private Answer<ListKeysResponse> verified(Answer<ListKeysResponse> response, String storeId) {
         if (!(response instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page))) {
             return response;
         }
         client.onRingEpoch(page.getRingEpoch());
-        if (page.getStoreId().equals(storeId)
-                || (ownAddress && page.getStoreId().isEmpty())) {
+        if (page.getStoreId().equals(storeId)) {
             return response;
         }
         return new Answer.Failed<>(

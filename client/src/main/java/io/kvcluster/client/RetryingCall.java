@@ -1,7 +1,6 @@
 package io.kvcluster.client;
 
 import io.grpc.MethodDescriptor;
-import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.Reason;
 import java.time.Duration;
 import java.util.HashSet;
@@ -183,10 +182,7 @@ final class RetryingCall<Q, R, O> {
                 node.recordServed();
                 outcome.complete(mapResponse.apply(response));
             }
-            case UnaryCall.CallResult.Failed(CallFailure failure, Node node) ->
-                onFailure(
-                        method.equals(KvServiceGrpc.getTxnMethod()) ? failure.ofTransaction(node.toString()) : failure,
-                        node);
+            case UnaryCall.CallResult.Failed(CallFailure failure, Node node) -> onFailure(failure, node);
         }
     }
 
@@ -237,9 +233,6 @@ final class RetryingCall<Q, R, O> {
     }
 
     private boolean isRetryable(CallFailure failure, Node node) {
-        if (kind == Kind.KEYED_WRITE && failure.reason().equals(Reason.NOT_BUILT.name())) {
-            return false; // It needs every member, so no other node would accept it.
-        }
         return (!failure.nothingApplied() && kind != Kind.READ)
                 || (target.hasAlternatives() ? engine.nodes().mayRetry(failure, node, tried) : failure.retryable());
     }

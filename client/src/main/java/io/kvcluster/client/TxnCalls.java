@@ -28,13 +28,11 @@ final class TxnCalls {
 
     private final ClientContext engine;
     private final Targets targets;
-    private final LinkCheck linkCheck;
     private final Deque<PooledKey> idleKeys = new ConcurrentLinkedDeque<>();
 
-    TxnCalls(ClientContext engine, Targets targets, LinkCheck linkCheck) {
+    TxnCalls(ClientContext engine, Targets targets) {
         this.engine = engine;
         this.targets = targets;
-        this.linkCheck = linkCheck;
     }
 
     CompletableFuture<TxnOutcome> send(Txn txn, RequestOptions options) {
@@ -90,30 +88,14 @@ final class TxnCalls {
         }
 
         CompletableFuture<TxnOutcome> send(RequestOptions options) {
-            if (history != History.REPEATED) {
-                return send(options, 0);
-            }
-            // An earlier release rejects the time of the first attempt, but still has the receipt of a recent one.
-            return send(options, Math.max(1, firstAttempt.toEpochMilli()))
-                    .thenCompose(outcome -> outcome instanceof TxnOutcome.Unknown unknown
-                                    && unknown.reason().equals(Reason.NOT_BUILT.name())
-                                    && firstAttempt
-                                            .plusNanos(RetryingCall.MAX_RESEND_NANOS)
-                                            .isAfter(Instant.now())
-                            ? send(options, 0)
-                            : CompletableFuture.completedFuture(outcome));
-        }
-
-        private CompletableFuture<TxnOutcome> send(RequestOptions options, long firstAttemptMillis) {
+            long firstAttemptMillis = history == History.REPEATED ? Math.max(1, firstAttempt.toEpochMilli()) : 0;
             Function<CallFailure, TxnOutcome> failed = failure -> outcome(failure, options);
             Supplier<TxnRequest.Builder> request = () -> txn.request()
                     .setIdempotencyKey(key)
                     .setSequence(sequence)
                     .setFirstAttemptMillis(firstAttemptMillis);
-            return linkCheck.guard(
-                    options,
-                    call(txn, options, RetryingCall.Kind.KEYED_WRITE, request, failed)::start,
-                    failed.andThen(CompletableFuture::completedFuture));
+            return call(txn, options, RetryingCall.Kind.KEYED_WRITE, request, failed)
+                    .start();
         }
 
         private TxnOutcome outcome(CallFailure failure, RequestOptions options) {
@@ -140,7 +122,7 @@ final class TxnCalls {
             boolean invalid = !failure.retryable() && !UNSETTLING.contains(failure.reason());
             return history == History.MAYBE_REPEATED
                     && failure.receipt() == CallFailure.Receipt.NOT_REPORTED
-                    && (invalid || failure.reason().equals(Reason.NOT_BUILT.name()));
+                    && invalid;
         }
     }
 

@@ -1,6 +1,5 @@
 package io.kvcluster.client;
 
-import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.WatchResponse;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -244,9 +243,7 @@ public final class Watch implements AutoCloseable {
             backOff(failure); // The channel may not use the new credentials yet.
             return;
         }
-        // During a rolling upgrade or downgrade, another node or a later attempt can serve an established watch.
-        boolean mixedReleases = established && failure.reason().equals(Reason.NOT_BUILT.name());
-        if (!engine.nodes().mayRetry(failure, node, tried) && !mixedReleases) {
+        if (!engine.nodes().mayRetry(failure, node, tried)) {
             end(WatchException.of(failure));
             return;
         }

@@ -6,7 +6,6 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.kvcluster.proto.kv.KvServiceGrpc;
-import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.WatchRequest;
 import io.kvcluster.proto.kv.WatchResponse;
 import java.util.Locale;
@@ -88,17 +87,7 @@ final class WatchCall {
 
     private CallFailure failure(Status status, Metadata trailers) {
         Status error = status.isOk() ? Status.UNAVAILABLE : status;
-        CallFailure failure = CallFailure.of(error, trailers, headersSent, node.toString());
-        if (status.getCode() == Status.Code.UNIMPLEMENTED && failure.reason().equals(ClientReason.PROTOCOL.name())) {
-            return new CallFailure(
-                    Reason.NOT_BUILT.name(),
-                    node
-                            + " does not support watches; upgrade all nodes, or check that the address is the gRPC port of a kvcluster node",
-                    true,
-                    false,
-                    false);
-        }
-        return failure;
+        return CallFailure.of(error, trailers, headersSent, node.toString());
     }
 
     private final class Listener extends ClientCall.Listener<WatchResponse> {

@@ -52,7 +52,7 @@ public abstract sealed class WatchException extends RuntimeException {
         }
     }
 
-    /** A node runs a release without watches, or has not been reached since the serving node started. */
+    /** The server does not support the request. */
     public static final class Unsupported extends WatchException {
         private static final long serialVersionUID = 1;
 

@@ -33,7 +33,6 @@ class BehindLoadBalancerTest {
 
     @BeforeEach
     void connect() throws IOException {
-        cluster.relayReads();
         podNetwork = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         balancer = new BlackholeProxy(cluster.seed(0));
         cluster.relocate(0, "127.0.0.1:" + podNetwork.getLocalPort());

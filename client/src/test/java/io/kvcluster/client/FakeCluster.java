@@ -118,9 +118,8 @@ public final class FakeCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** Makes the nodes relay reads. Until then, they behave like releases without RelayService. */
-    void relayReads() {
-        relay.enable();
+    boolean isRunning(int node) {
+        return !servers.get(node).isShutdown();
     }
 
     public FakeWatches watches() {

@@ -43,6 +43,7 @@ import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
 import io.kvcluster.proto.kv.SessionRequests;
 import io.kvcluster.proto.kv.StoredRecord;
+import io.kvcluster.proto.kv.TxnOperation;
 import io.kvcluster.proto.kv.TxnRequest;
 import io.kvcluster.proto.kv.TxnResponse;
 import io.kvcluster.proto.kv.WatchRequest;
@@ -128,8 +129,7 @@ public final class FakeNode {
     private volatile Supplier<Behaviour> behaviour = () -> SERVE;
     private volatile boolean behaviourAppliesToGets = true;
     private final Queue<TxnRequest> transactions = new ConcurrentLinkedQueue<>();
-    private volatile boolean servesTransactions;
-    private volatile boolean earlierRelease;
+    private volatile boolean recordsTransactions;
     private volatile boolean withholdsRing;
     private volatile Consumer<ListKeysResponse.Builder> listings = _ -> {};
 
@@ -167,14 +167,9 @@ public final class FakeNode {
         behaviour = next;
     }
 
-    /** Lists keys as an earlier release does: without values, stored records and the node's store ID. */
-    public void actAsEarlierRelease() {
-        earlierRelease = true;
-    }
-
     /** From now on, records transactions and responds to them without applying them. Returns a view of the requests. */
     public Collection<TxnRequest> recordTransactions() {
-        servesTransactions = true;
+        recordsTransactions = true;
         return transactions;
     }
 
@@ -437,15 +432,15 @@ public final class FakeNode {
         public void put(PutRequest request, StreamObserver<WriteResponse> observer) {
             puts.incrementAndGet();
             lastKey = request.getKey();
-            recordReplication(request.getReplication());
             lastTtlMillis = request.getTtlMillis();
             lastPutLevel = request.getConsistency();
-            if (!checkCondition(
-                    request.hasIfVersion(),
-                    request.getIfVersion(),
-                    request.getIfExists(),
-                    request.getKey(),
-                    observer)) {
+            if (!checkLink(request.getReplication(), observer)
+                    || !checkCondition(
+                            request.hasIfVersion(),
+                            request.getIfVersion(),
+                            request.getIfExists(),
+                            request.getKey(),
+                            observer)) {
                 return;
             }
             serve(
@@ -459,13 +454,13 @@ public final class FakeNode {
 
         @Override
         public void delete(DeleteRequest request, StreamObserver<WriteResponse> observer) {
-            recordReplication(request.getReplication());
-            if (!checkCondition(
-                    request.hasIfVersion(),
-                    request.getIfVersion(),
-                    request.getIfExists(),
-                    request.getKey(),
-                    observer)) {
+            if (!checkLink(request.getReplication(), observer)
+                    || !checkCondition(
+                            request.hasIfVersion(),
+                            request.getIfVersion(),
+                            request.getIfExists(),
+                            request.getKey(),
+                            observer)) {
                 return;
             }
             if (owner.ring().defaults().getConflictResolution().equals("Siblings")
@@ -485,8 +480,8 @@ public final class FakeNode {
 
         @Override
         public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-            if (!servesTransactions) {
-                super.txn(request, observer);
+            if (!recordsTransactions) {
+                applyWrite(request, observer);
                 return;
             }
             transactions.add(request);
@@ -498,6 +493,45 @@ public final class FakeNode {
                                     request.getOperationsCount(), io.kvcluster.proto.kv.TxnResult.getDefaultInstance()))
                             .setServedBy(served(Consistency.STRONG, request.getRingEpoch()))
                             .build()));
+        }
+
+        /** Applies a transaction that is one conditional put or delete, as the request of a lock is. */
+        private void applyWrite(TxnRequest request, StreamObserver<TxnResponse> observer) {
+            TxnOperation operation = request.getOperations(0);
+            ByteString key = operation.getKey();
+            if (operation.hasPut()) {
+                puts.incrementAndGet();
+            }
+            if (request.getConditionsCount() > 0 && request.getConditions(0).getVersion() != version(key)) {
+                observer.onError(error(
+                        Status.Code.FAILED_PRECONDITION,
+                        Reason.CONDITION_FAILED,
+                        Map.of("version", Long.toString(version(key)))));
+                return;
+            }
+            Optional<ByteString> value =
+                    Optional.of(operation.getPut().getValue()).filter(_ -> operation.hasPut());
+            serve(observer, () -> {
+                WriteResponse written = write(key, value, Consistency.STRONG, request.getRingEpoch());
+                return Optional.of(TxnResponse.newBuilder()
+                        .setVersion(written.getVersion())
+                        .addResults(io.kvcluster.proto.kv.TxnResult.getDefaultInstance())
+                        .setServedBy(written.getServedBy())
+                        .build());
+            });
+        }
+
+        private boolean lacksLink(io.kvcluster.proto.kv.Replication replication) {
+            return replication == Replication.SYNC.wire()
+                    && !owner.ring().link().exists();
+        }
+
+        private boolean checkLink(io.kvcluster.proto.kv.Replication replication, StreamObserver<?> observer) {
+            recordReplication(replication);
+            if (lacksLink(replication)) {
+                observer.onError(error(Status.Code.UNAVAILABLE, Reason.LINK_DOWN, Map.of("retryable", "false")));
+            }
+            return !lacksLink(replication);
         }
 
         private boolean checkCondition(
@@ -538,17 +572,7 @@ public final class FakeNode {
                             case GET -> get(request.getGet(), one(request, SessionAnswer.Builder::setGot));
                             case PUT -> put(request.getPut(), one(request, SessionAnswer.Builder::setWritten));
                             case DELETE -> delete(request.getDelete(), one(request, SessionAnswer.Builder::setWritten));
-                            case TXN -> {
-                                if (servesTransactions) {
-                                    txn(request.getTxn(), one(request, SessionAnswer.Builder::setTxn));
-                                } else { // like an earlier release
-                                    answers.onNext(SessionAnswers.newBuilder()
-                                            .addAnswers(SessionAnswer.newBuilder()
-                                                    .setId(request.getId())
-                                                    .setFailure(failure(Reason.INVALID_OPERATION, true)))
-                                            .build());
-                                }
-                            }
+                            case TXN -> txn(request.getTxn(), one(request, SessionAnswer.Builder::setTxn));
                             case OPERATION_NOT_SET -> throw new IllegalStateException("no operation");
                         }
                     }
@@ -586,9 +610,12 @@ public final class FakeNode {
                             long version = Long.parseLong(infoIn(status).getMetadataOrDefault("version", "0"));
                             byte[] context =
                                     Base64.getUrlDecoder().decode(infoIn(status).getMetadataOrDefault("context", ""));
+                            Failure.Builder failure = failure(reason, !unknown).toBuilder();
+                            if (infoIn(status).containsMetadata("retryable")) {
+                                failure.setRetryable(false);
+                            }
                             answers.onNext(SessionAnswers.newBuilder()
-                                    .addAnswers(answer.setFailure(failure(reason, !unknown).toBuilder()
-                                            .setVersion(version)
+                                    .addAnswers(answer.setFailure(failure.setVersion(version)
                                             .setContext(ByteString.copyFrom(context))
                                             .setLeader(infoIn(status).getMetadataOrDefault("leader", ""))))
                                     .build());
@@ -623,14 +650,12 @@ public final class FakeNode {
                     .addAllKeys(following.subList(0, Math.min(10, following.size())))
                     .setLast(following.size() <= 10)
                     .setRingEpoch(ring.epoch());
-            if (!earlierRelease) {
-                page.setStoreId(storeId()).setChangedEpoch(ring.changedEpoch(request.getPartition()));
-                if (request.getStoredRecords()) {
-                    page.getKeysList().forEach(key -> page.addRecords(record(key)));
-                    page.clearKeys();
-                }
-                listings.accept(page);
+            page.setStoreId(storeId()).setChangedEpoch(ring.changedEpoch(request.getPartition()));
+            if (request.getStoredRecords()) {
+                page.getKeysList().forEach(key -> page.addRecords(record(key)));
+                page.clearKeys();
             }
+            listings.accept(page);
             serve(observer, () -> Optional.of(page.build()));
         }
 
@@ -657,7 +682,7 @@ public final class FakeNode {
             List<ByteString> page = following.subList(0, Math.min(Math.min(10, request.getLimit()), following.size()));
             FindKeysResponse.Builder response = FindKeysResponse.newBuilder()
                     .setNext(page.size() == following.size() ? ByteString.EMPTY : page.getLast())
-                    .setIncludesValues(request.getValues() && !earlierRelease);
+                    .setIncludesValues(request.getValues());
             for (ByteString key : page) {
                 if (response.getIncludesValues()) {
                     read(key, Consistency.QUORUM, 0)
@@ -692,6 +717,11 @@ public final class FakeNode {
         /** Runs one operation of a batch. The behaviour is selected separately for each operation. */
         private BatchResult serveBatchOperation(BatchOperation operation, BatchRequest request) {
             BatchResult.Builder result = BatchResult.newBuilder();
+            if (!operation.hasGet() && lacksLink(request.getReplication())) {
+                return result.setFailure(
+                                failure(Reason.LINK_DOWN, true).toBuilder().setRetryable(false))
+                        .build();
+            }
             boolean asks = operation.getPut().hasIfVersion();
             if (asks
                     && operation.getPut().getIfVersion()

@@ -71,12 +71,6 @@ class LockWaitTest {
     }
 
     @Test
-    void aNodeWithoutWatchesFailsTheWait() {
-        cluster.watches().always(call -> call.fail(Status.UNIMPLEMENTED));
-        assertThat(failureOf(client.lock(KEY, TTL))).isEqualTo("NOT_BUILT");
-    }
-
-    @Test
     void closingTheClientEndsTheWait() {
         CompletableFuture<LockOutcome> waiter = CompletableFuture.supplyAsync(() -> client.lock(KEY, TTL));
         await().until(() -> !cluster.watches().calls().isEmpty());

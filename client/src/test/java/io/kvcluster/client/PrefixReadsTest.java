@@ -11,8 +11,6 @@ import java.util.Iterator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PrefixReadsTest {
     private static final ByteString PREFIX = ByteString.copyFromUtf8("p/");
@@ -31,12 +29,8 @@ class PrefixReadsTest {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void streamsAllPagesInOrder(boolean earlierRelease) {
-        if (earlierRelease) {
-            node.actAsEarlierRelease();
-        }
+    @Test
+    void streamsAllPagesInOrder() {
         store(25, "v");
         node.map().put(ByteString.copyFromUtf8("q"), new FakeNode.Stored(PREFIX, 1));
 
@@ -46,7 +40,7 @@ class PrefixReadsTest {
                 .containsExactlyElementsOf(IntStream.range(10, 35)
                         .mapToObj(i -> "p/" + i + "=v" + i + "@" + i)
                         .toList());
-        assertThat(node.requests()).isEqualTo(earlierRelease ? 3 + 25 : 3);
+        assertThat(node.requests()).isEqualTo(3);
     }
 
     @Test
@@ -61,45 +55,6 @@ class PrefixReadsTest {
         assertThatThrownBy(items::next)
                 .isInstanceOfSatisfying(
                         PrefixReadException.class, e -> assertThat(e.reason()).isEqualTo("INVALID_PARAMETER"));
-    }
-
-    @Test
-    void fallbackReadsAtQuorumAndBoundsThePageInBytes() {
-        node.actAsEarlierRelease();
-        store(10, "v".repeat(300_000));
-
-        ValuePage first = page();
-
-        assertThat(first.items())
-                .hasSize(4)
-                .allMatch(item -> item.found().servedBy().level() == Level.QUORUM);
-        assertThat(first.next()).isEqualTo(first.items().getLast().key());
-        assertThat(client.values(PREFIX, TIMEOUT).map(KeyValue::version))
-                .hasSize(10)
-                .doesNotHaveDuplicates();
-    }
-
-    @Test
-    void fallbackSkipsAKeyThatWasDeletedAfterTheListing() {
-        node.actAsEarlierRelease();
-        store(2, "v");
-        node.setBehaviour(() -> {
-            node.map().remove(ByteString.copyFromUtf8("p/10"));
-            return FakeNode.SERVE;
-        });
-        assertThat(page().items()).extracting(KeyValue::version).containsExactly(11L);
-    }
-
-    @Test
-    void fallbackFailsInsteadOfOmittingAnUnreadableKey() {
-        node.actAsEarlierRelease();
-        store(2, "v");
-        node.script(FakeNode.SERVE, REFUSE);
-        assertThat(client.values(PREFIX, ByteString.EMPTY, 1000, TIMEOUT)).isInstanceOf(KvClient.Answer.Failed.class);
-    }
-
-    private ValuePage page() {
-        return ((KvClient.Answer.Got<ValuePage>) client.values(PREFIX, ByteString.EMPTY, 1000, TIMEOUT)).value();
     }
 
     private void store(int keys, String value) {

@@ -21,9 +21,6 @@ class ReplicationTest {
     private static final ByteString KEY = copyFromUtf8("k");
     private static final RequestOptions SYNC =
             RequestOptions.DEFAULT.replicated(Replication.SYNC).within(Duration.ofMinutes(1));
-    private static final WriteOutcome NO_LINK =
-            new WriteOutcome.NotApplied("LINK_DOWN", "replication is sync, but the cluster has no link", false);
-
     private final FakeCluster cluster = FakeCluster.inProcess(1);
     private final FakeNode node = cluster.node(0);
     private final KvClient client = cluster.client();
@@ -74,34 +71,6 @@ class ReplicationTest {
                             .isPrimary())
                     .isTrue();
         }
-    }
-
-    @Test
-    void aSynchronousWriteIsNeverSentToAClusterWithoutALink() {
-        assertThat(client.put(KEY, KEY, SYNC)).isEqualTo(NO_LINK);
-        assertThat(client.delete(KEY, SYNC)).isEqualTo(NO_LINK);
-        assertThat(client.putIf(new Condition.Absent(), KEY, KEY, SYNC))
-                .isEqualTo(new ConditionalOutcome.Ended(NO_LINK));
-        assertThat(node.requests()).isZero();
-    }
-
-    @Test
-    void aSynchronousWriteIsNotSentWhileTheRingIsUnknown() {
-        node.withholdRing();
-        assertThat(client.put(KEY, KEY, SYNC.within(Duration.ofMillis(200))))
-                .isInstanceOf(WriteOutcome.NotApplied.class);
-        assertThat(node.puts()).isZero();
-    }
-
-    @Test
-    void aSynchronousBatchWithoutALinkRunsOnlyItsReads() {
-        client.put(KEY, KEY, SYNC.replicated(Replication.DEFAULT));
-
-        List<Outcome> outcomes =
-                client.batch(List.of(new BatchItem.Delete(KEY, ByteString.EMPTY), new BatchItem.Get(KEY)), SYNC);
-
-        assertThat(outcomes.getFirst()).isEqualTo(NO_LINK);
-        assertThat(outcomes.getLast()).isInstanceOf(GetOutcome.Found.class);
     }
 
     @Test

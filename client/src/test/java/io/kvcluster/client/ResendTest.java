@@ -97,15 +97,6 @@ class ResendTest {
     }
 
     @Test
-    void anEarlierReleaseNeverReceivesAKeyedWriteAsAPlainOne() {
-        assertThat(client.put(KEY, KEY, OPTIONS.idempotent("order-7")))
-                .isInstanceOfSatisfying(
-                        WriteOutcome.NotApplied.class,
-                        error -> assertThat(error.reason()).isEqualTo("NOT_BUILT"));
-        assertThat(node.puts()).isZero();
-    }
-
-    @Test
     void transactDoesNotRunAgainAfterAnUnknownOutcome() {
         node.recordTransactions();
         node.alwaysWrites(UNKNOWN);

@@ -51,20 +51,6 @@ class SessionTest {
     }
 
     @Test
-    void aNodeWithoutTransactionsIsReportedAlikeInASessionAndInAUnaryCall() {
-        for (int bytes : new int[] {1, Session.MAX_REQUEST_BYTES}) {
-            Txn txn =
-                    Txn.builder().put(KEY, ByteString.copyFrom(new byte[bytes])).build();
-
-            assertThat(client.txn(txn, QUORUM.within(Duration.ofSeconds(2))))
-                    .isInstanceOfSatisfying(TxnOutcome.NotApplied.class, error -> {
-                        assertThat(error.reason()).isEqualTo("NOT_BUILT");
-                        assertThat(error.retryable()).isTrue();
-                    });
-        }
-    }
-
-    @Test
     void retriesRejectedWriteButNotUnknownOutcome() {
         node.script(new FakeNode.Behaviour.Refuse(Status.Code.RESOURCE_EXHAUSTED, Reason.OVERLOADED));
         assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);

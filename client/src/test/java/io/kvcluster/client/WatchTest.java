@@ -113,8 +113,6 @@ class WatchTest {
                 call -> call.fail(Status.Code.UNAVAILABLE, Reason.SHUTTING_DOWN),
                 call -> call.fail(Status.Code.UNAVAILABLE, Reason.NOT_ENOUGH_REPLICAS),
                 call -> call.fail(Status.Code.RESOURCE_EXHAUSTED, Reason.OVERLOADED),
-                call -> call.fail(Status.Code.UNIMPLEMENTED, Reason.NOT_BUILT),
-                call -> call.fail(Status.UNIMPLEMENTED),
                 call -> call.fail(Status.INTERNAL),
                 FakeWatches.Call::complete);
     }
@@ -256,25 +254,17 @@ class WatchTest {
     @Test
     void permanentErrorsAreTypedAndNotRetried() throws InterruptedException {
         server.then(call -> call.fail(Status.Code.INVALID_ARGUMENT, Reason.INVALID_PARAMETER))
-                .then(call -> call.fail(Status.UNIMPLEMENTED))
+                .then(call -> call.fail(Status.Code.UNIMPLEMENTED, Reason.NOT_BUILT))
                 .then(call -> call.send(synced("a")).fail(Status.Code.OUT_OF_RANGE, Reason.HISTORY_GONE));
 
         assertThatThrownBy(() -> client.watch(OPTIONS)).isInstanceOf(WatchException.InvalidParameter.class);
-        assertThatThrownBy(() -> client.watch(OPTIONS))
-                .isInstanceOf(WatchException.Unsupported.class)
-                .hasMessageContaining("does not support watches; upgrade");
+        assertThatThrownBy(() -> client.watch(OPTIONS)).isInstanceOf(WatchException.Unsupported.class);
         Watch watch = client.watch(OPTIONS);
         assertThat(watch.next()).isEqualTo(new WatchEvent.Synced("a"));
         assertThatThrownBy(watch::next).isInstanceOf(WatchException.HistoryGone.class);
         assertThatThrownBy(watch::next).isInstanceOf(WatchException.HistoryGone.class);
         assertThat(watch.token()).isEqualTo("a");
         assertThat(server.calls()).hasSize(3);
-    }
-
-    @Test
-    void openingFailsDuringAnUpgrade() {
-        server.always(call -> call.fail(Status.Code.UNIMPLEMENTED, Reason.NOT_BUILT));
-        assertThatThrownBy(() -> client.watch(OPTIONS)).isInstanceOf(WatchException.Unsupported.class);
     }
 
     @Test

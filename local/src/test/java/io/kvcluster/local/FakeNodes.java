@@ -25,6 +25,7 @@ import io.kvcluster.proto.admin.WatchStatusRequest;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.ProtocolLevel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -162,7 +163,7 @@ final class FakeNodes implements AutoCloseable {
                     .setPhaseMessage(message)
                     .setVersion("0.1.0")
                     .setProtocolMin(1)
-                    .setProtocolMax(2)
+                    .setProtocolMax(ProtocolLevel.NEWEST.version())
                     .setDiskFreeBytes(1L << 30)
                     .setDiskTotalBytes(1L << 31)
                     .setKeys(1000)

@@ -319,6 +319,10 @@ public final class Ring {
         return link;
     }
 
+    public ProtocolLevel level() {
+        return ProtocolLevel.of(table);
+    }
+
     /** Whether the cluster refuses all writes of clients. */
     public boolean isReadOnly() {
         return table.getReadOnly();

@@ -54,6 +54,9 @@ public final class RingJson {
             field(out, "nextMemberIndex", Integer.toUnsignedLong(table.getNextMemberIndex()))
                     .append(",\n");
         }
+        if (table.getProtocol() != 0) {
+            field(out, "protocol", Integer.toUnsignedLong(table.getProtocol())).append(",\n");
+        }
         if (table.hasRecovery()) {
             writeRecovery(out, table.getRecovery());
         }

@@ -93,6 +93,11 @@ final class RingRules {
 
     private void checkHeader() {
         rejectUnknownFields("ring", table);
+        require(
+                Integer.compareUnsigned(table.getProtocol(), ProtocolLevel.NEWEST.version()) <= 0,
+                "protocol",
+                Integer.toUnsignedString(table.getProtocol()),
+                "this release supports at most " + ProtocolLevel.NEWEST.version() + "; a newer release wrote the ring");
         require(DNS_LABEL.matcher(table.getCluster()).matches(), "cluster", table.getCluster(), "must be a DNS label");
         require(
                 UUID.matcher(table.getClusterId()).matches(),

@@ -23,7 +23,8 @@ class LoadingRulesTest {
                         1,
                         8,
                         Rings.defaults(),
-                        singleLeader),
+                        singleLeader,
+                        ProtocolLevel.NEWEST),
                 plan);
     }
 

@@ -81,7 +81,7 @@ final class ClientAuthMarkerWriter {
         } catch (IOException failed) {
             if (!retrying) {
                 LOG.warn(
-                        "event=client-auth-marker-failed required={} reason=\"{}\": retrying every second; do not downgrade this node until store.json is saved",
+                        "event=client-auth-marker-failed required={} reason=\"{}\": retrying every second",
                         required,
                         failed.toString());
             }

@@ -39,6 +39,7 @@ import io.kvcluster.node.membership.Members;
 import io.kvcluster.node.membership.Membership;
 import io.kvcluster.node.membership.Readiness;
 import io.kvcluster.node.membership.RingKeeper;
+import io.kvcluster.node.peer.DataInUse;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerConfig;
 import io.kvcluster.node.peer.PeerContext;
@@ -78,7 +79,6 @@ import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.resolver.ConflictResolver;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.util.List;
@@ -323,8 +323,7 @@ public final class NodeCore {
                 new RaftGroups.Callbacks(
                         this::startStateTransfer,
                         this::resolveFence,
-                        this::requireProtocol,
-                        addresses::protocol,
+                        this::announce,
                         log -> transactions().beginTerm(log),
                         () -> transactions().measureReceipts()),
                 () -> environment.newRandom("groups"),
@@ -342,8 +341,7 @@ public final class NodeCore {
                 store::volumeBytes,
                 settings.groups().receiptMillis(),
                 this::historyStartMillis,
-                scripts,
-                () -> links().typesObstacle()));
+                scripts));
     }
 
     private RepairContext repairSetup(NodeContext node, LinkFloors linkFloors) {
@@ -372,10 +370,7 @@ public final class NodeCore {
                 missedWrites(repair),
                 repair,
                 groups::hasWholeLog,
-                () -> groups.redisObstacle() == null,
-                groups::hasTypes,
-                transactions,
-                groups::canImportReceipts);
+                transactions);
     }
 
     private Coordination.Setup coordinationSetup(NodeContext node, Map<String, ConflictResolver> byName) {
@@ -459,9 +454,9 @@ public final class NodeCore {
         coordination.countWrites(writes -> groups.countUnfinished(unfinished -> done.accept(writes + unfinished)));
     }
 
-    private void requireProtocol(int minimum) {
-        self.requireProtocol(minimum);
-        peers.enforceMinProtocol();
+    private void announce(DataInUse data) {
+        self.use(data);
+        peers.resendHellos();
     }
 
     private static RaftProgress groupProgress(RaftGroups groups) {
@@ -533,10 +528,10 @@ public final class NodeCore {
     public void start(Optional<Ring> mounted) throws IOException {
         coordination.open();
         if (store.hasInternalRecords()) {
-            self.requireProtocol(PeerProtocol.INTERNAL_RECORDS);
+            self.use(DataInUse.INTERNAL_RECORDS);
         }
         if (store.hasTypedRecords()) {
-            self.requireProtocol(PeerProtocol.REDIS);
+            self.use(DataInUse.TYPES);
         }
         peers.start(requests);
         keeper.listen(ringLoop, addresses::onRingAdopted);

@@ -5,13 +5,11 @@ import io.kvcluster.node.peer.PeerReport;
 import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.warmup.ScratchNode;
 import io.kvcluster.proto.ring.RingTable;
-import io.kvcluster.ring.PeerProtocol;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** A {@link Node} in the warm-up's scratch cluster. It has no archive, link, resolver or mounted file. */
 record ScratchMember(String name, Node node) implements ScratchNode {
@@ -74,11 +72,7 @@ record ScratchMember(String name, Node node) implements ScratchNode {
 
     @Override
     public void join(RingTable ring, Map<String, String> addresses) {
-        node.core()
-                .addresses()
-                .update(
-                        addresses,
-                        addresses.keySet().stream().collect(Collectors.toMap(id -> id, _ -> PeerProtocol.NEWEST)));
+        node.core().addresses().update(addresses);
         node.core().keeper().offer(ring, "the warm-up", _ -> {});
     }
 

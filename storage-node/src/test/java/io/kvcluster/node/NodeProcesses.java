@@ -16,6 +16,7 @@ import io.kvcluster.proto.admin.WatchStatusRequest;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.security.ClientAuthMode;
 import io.kvcluster.proto.security.PeerTlsStage;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.change.RingChange;
 import io.kvcluster.security.CertificateAuthority;
 import io.kvcluster.security.TlsManagers;
@@ -206,7 +207,8 @@ final class NodeProcesses implements AutoCloseable {
                         .setConflictResolution("LastWriterWins")
                         .setDurability("Fsync")
                         .build(),
-                Integer.getInteger(WRITE_QUORUM_PROPERTY) != null));
+                Integer.getInteger(WRITE_QUORUM_PROPERTY) != null,
+                ProtocolLevel.NEWEST));
         push.setRing(((RingChange.Created) made).ring().table());
         for (int node = 0; node < nodes; node++) {
             PushRingResponse response = admin(node).pushRing(push.build());

@@ -9,9 +9,7 @@ public enum PlantedFault {
 
     // --- leaderless replication
     READ_BEFORE_FSYNC(patch("replica.KeyChanges", "if (state == null || state.loading) {", "if (true) {")),
-    ANNOUNCE_PROTOCOL_10(patch("peer.Handshake", ".setProtocolMax(PeerProtocol.NEWEST)", ".setProtocolMax(10)")),
-    ANNOUNCE_PROTOCOL_13(patch("peer.Handshake", ".setProtocolMax(PeerProtocol.NEWEST)", ".setProtocolMax(13)")),
-    LINK_OMITS_TYPES(patch("link.Links", "services.supportsTypes().getAsBoolean()", "false")),
+    LINK_IS_OLDER(patch("link.Links", ".setImportsReceipts(true)", "")),
     DROP_HINTS(patch("NodeCore", "repair.storeHint(partition, key, record, timestamp, storeId);", "")),
     SHARE_ONE_ACTOR(patch(
             "NodeCore", "new Actor(store.identity().storeId(), store.identity().incarnation())", "new Actor(1, 1)")),

@@ -95,13 +95,11 @@ final class PartitionKeys {
                 }
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException(
-                        "only " + pages.size() + " of the "
-                                + quorum.members().size() + " replicas of partition " + partition
-                                + " could list their keys, so acknowledged keys could be missing: "
-                                + String.join("; ", failures)
-                                + "\nIf the other replicas are lost, use --consistency local to export the surviving data"
-                                + "\nNodes of earlier releases do not relay requests: if their addresses are unreachable from here, use --forward");
+                throw new IOException("only " + pages.size() + " of the "
+                        + quorum.members().size() + " replicas of partition " + partition
+                        + " could list their keys, so acknowledged keys could be missing: "
+                        + String.join("; ", failures)
+                        + "\nIf the other replicas are lost, use --consistency local to export the surviving data");
             }
             Thread.sleep(RETRY_PAUSE);
         }
@@ -113,13 +111,12 @@ final class PartitionKeys {
                 .toList();
     }
 
-    /** A page counts only if its replica agrees on the partition's replicas and quorums. Earlier releases do not report that. */
+    /** A page counts only if its replica agrees on the partition's replicas and quorums. */
     private Answer<ListKeysResponse> fetchPage(Member replica, ListKeysRequest request, Ring ring) {
         Duration pageTimeout = timeout.compareTo(PAGE_TIMEOUT) < 0 ? timeout : PAGE_TIMEOUT;
         Answer<ListKeysResponse> response =
                 listings.page(replica.getStoreId(), request, pageTimeout).join();
         if (response instanceof Answer.Got<ListKeysResponse>(ListKeysResponse page)
-                && page.getChangedEpoch() != 0
                 && page.getChangedEpoch() != ring.changedEpoch(request.getPartition())) {
             return new Answer.Failed<>(
                     "WRONG_EPOCH", "it uses ring epoch " + page.getRingEpoch() + " instead of " + ring.epoch());

@@ -124,7 +124,7 @@ final class RepeatablePut {
                 .thenApply(outcome -> outcome instanceof ConditionalOutcome.Ended ended ? ended.outcome() : CHANGING);
     }
 
-    /** Only a transaction can write a hash or a set. An earlier release rejects it, instead of storing a string. */
+    /** Only a transaction can write a hash or a set. */
     private CompletableFuture<WriteOutcome> writeTyped(RequestOptions options, OptionalLong ifVersion) {
         Txn.Builder txn = entry.expiresAt()
                 .map(time -> Txn.builder().putUntil(entry.key(), entry.type(), entry.value(), time))

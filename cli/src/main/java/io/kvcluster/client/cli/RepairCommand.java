@@ -118,11 +118,6 @@ final class RepairCommand implements Callable<Integer> {
                                 ? Remedies.explain(message, reason)
                                 : message + " [" + reason + "]"));
             }
-            if (!partitions.isEmpty()
-                    && response instanceof KvClient.Answer.Got<RepairResponse>(RepairResponse accepted)
-                    && accepted.getPartitions() == 0) {
-                output.error(name + " runs an older release, and cancelled the repair of all its partitions");
-            }
         });
         output.hint("Background repair will still fix replicas that differ. See: kv status --details");
         return silent.isEmpty() ? ExitCode.OK : ExitCode.FAILED;

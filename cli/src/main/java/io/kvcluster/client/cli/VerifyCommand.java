@@ -250,9 +250,8 @@ final class VerifyCommand implements Callable<Integer> {
             }
         });
         if (!unreachable.isEmpty()) {
-            throw new IOException(
-                    "--replicas reads from every member, but these cannot be reached from here: " + unreachable
-                            + "\nSee kv nodes for members that are down. Nodes of earlier releases need --forward.");
+            throw new IOException("--replicas reads from every member, but these cannot be reached from here: "
+                    + unreachable + "\nSee kv nodes for members that are down.");
         }
     }
 }

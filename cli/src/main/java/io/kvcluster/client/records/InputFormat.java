@@ -8,8 +8,6 @@ public enum InputFormat {
     AUTO,
     /** Objects with the fields of {@code kv export}: one per line, in an array, or concatenated. */
     JSON,
-    /** An alias of {@link #JSON} from earlier releases. */
-    JSON_LINES,
     CSV,
     /** The output of {@code consul kv export} or of Consul's HTTP API. */
     CONSUL,

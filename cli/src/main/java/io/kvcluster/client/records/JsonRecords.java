@@ -23,7 +23,7 @@ final class JsonRecords implements RecordSource {
         this.objects = new JsonObjects(text);
         this.options = options;
         this.form = switch (options.format()) {
-            case JSON, JSON_LINES -> RecordSchema.PLAIN;
+            case JSON -> RecordSchema.PLAIN;
             case CONSUL -> RecordSchema.CONSUL;
             case ETCD -> RecordSchema.ETCD;
             case REDIS -> RecordSchema.REDIS;

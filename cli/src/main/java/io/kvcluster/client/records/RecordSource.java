@@ -41,7 +41,7 @@ public interface RecordSource extends Closeable {
         return switch (options.format()) {
             case CSV -> new CsvRecords(text, name, options);
             case AUTO -> text.beginsAsJson() ? new JsonRecords(text, options) : new CsvRecords(text, name, options);
-            case JSON, JSON_LINES, CONSUL, ETCD, REDIS, DEBIAN_PACKAGES -> new JsonRecords(text, options);
+            case JSON, CONSUL, ETCD, REDIS, DEBIAN_PACKAGES -> new JsonRecords(text, options);
         };
     }
 }

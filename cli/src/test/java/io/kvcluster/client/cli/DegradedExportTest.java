@@ -106,16 +106,6 @@ class DegradedExportTest {
     }
 
     @Test
-    void survivorsOfAnEarlierReleaseAreExported() throws IOException {
-        cluster.node(0).actAsEarlierRelease();
-        cluster.kill(1);
-        cluster.kill(2);
-
-        assertThat(export(LOCAL).code()).isZero();
-        assertThat(exported()).hasSize(KEYS).containsEntry("key-7", "value-7");
-    }
-
-    @Test
     void aSurvivorIsReachedThroughTheServerAddress() throws IOException {
         cluster.kill(1);
         cluster.kill(2);

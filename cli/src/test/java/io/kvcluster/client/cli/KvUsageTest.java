@@ -50,7 +50,7 @@ class KvUsageTest {
                 "watch k --count -1                    | --count is -1",
                 "watch k --timeout 2h                  | must be between 1 ms and 1 h",
                 "import                                | FILE",
-                "import x --format xml                 | must be one of auto, json, json-lines, csv, consul, etcd, redis, debian-packages",
+                "import x --format xml                 | must be one of auto, json, csv, consul, etcd, redis, debian-packages",
                 "import x --concurrency 0              | must be 1..10000",
                 "verify                                | --acked",
                 "bench --reads 101                     | reads is 101, but must be 0..100",

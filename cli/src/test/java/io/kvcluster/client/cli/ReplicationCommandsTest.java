@@ -87,7 +87,7 @@ class ReplicationCommandsTest {
         Kv result = run(command, "--replication=sync");
 
         assertThat(result.code()).isEqualTo(1);
-        assertThat(result.err()).contains("the cluster has no link [LINK_DOWN]", "use --replication async");
+        assertThat(result.err()).contains("[LINK_DOWN]", "use --replication async");
         assertThat(node.map()).isEmpty();
     }
 

@@ -7,6 +7,7 @@ import io.kvcluster.client.Address;
 import io.kvcluster.client.Level;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.earlier.Release;
 import io.kvcluster.e2e.earlier.ReleasedClient;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
@@ -63,7 +64,7 @@ final class RestoreE2E {
     private static void assertReleasedClientWorks(Cluster cluster, Path directory) throws Exception {
         List<Address> seeds =
                 cluster.nodes().stream().map(node -> node.address().grpc()).toList();
-        try (ReleasedClient client = ReleasedClient.of("b0fcee6", directory, seeds)) {
+        try (ReleasedClient client = ReleasedClient.of(Release.PREVIOUS, directory, seeds)) {
             for (Level level : List.of(Level.EVENTUAL, Level.QUORUM, Level.ALL, Level.STRONG)) {
                 String key = Workload.key(level.ordinal());
                 assertThat(client.get(key, level)).isEqualTo("rewritten");

@@ -78,16 +78,32 @@ final class Members implements AutoCloseable {
                         folder.resolve(node.name() + ".log").toFile()));
         program.environment()
                 .putAll(Map.of(
-                        "KV_CLUSTER", "upgraded",
-                        "KV_NODE_NAME", node.name(),
-                        "KV_ZONE", "zone-" + member,
-                        "KV_WARM_UP_SECONDS", "0",
-                        "KV_ADDRESS", hostName(member),
-                        "KV_BIND_ADDRESS", node.address().host(),
-                        "KV_DATA_DIR", dataDirectory(member).toString(),
-                        "KV_PARTITIONS", Integer.toString(RingOperator.PARTITIONS)));
+                        "KV_CLUSTER",
+                        "upgraded",
+                        "KV_NODE_NAME",
+                        node.name(),
+                        "KV_ZONE",
+                        "zone-" + member,
+                        "KV_WARM_UP_SECONDS",
+                        "0",
+                        "KV_RESP_PORT",
+                        "6379",
+                        "KV_ADDRESS",
+                        hostName(member),
+                        "KV_BIND_ADDRESS",
+                        node.address().host(),
+                        "KV_DATA_DIR",
+                        dataDirectory(member).toString(),
+                        "KV_PARTITIONS",
+                        Integer.toString(RingOperator.PARTITIONS)));
         program.environment().putAll(environment);
         processes[member] = program.start();
+    }
+
+    void startAll(Release release) throws IOException {
+        for (int member = 0; member < COUNT; member++) {
+            start(member, release);
+        }
     }
 
     Path dataDirectory(int member) {

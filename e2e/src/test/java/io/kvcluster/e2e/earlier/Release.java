@@ -23,6 +23,9 @@ import java.util.zip.GZIPInputStream;
  * @param classes the loader of its client library
  */
 public record Release(String name, String nodeClassPath, Kv kv, ClassLoader classes) {
+    /** The commit of the previous release, from which a rolling upgrade is supported. */
+    public static final String PREVIOUS = "ba3064cf";
+
     private static final String PROJECT_PACKAGE = "io.kvcluster.";
     /** Matches the class path entries that this build produced, as opposed to libraries. */
     private static final Pattern BUILT = Pattern.compile(".*/target/(classes|test-classes|[^/]+\\.jar)/?");

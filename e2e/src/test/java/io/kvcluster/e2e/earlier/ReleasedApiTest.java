@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.JarFile;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client and the protobuf definitions only add to those of the newest release. */
 final class ReleasedApiTest {
-    static final String RELEASE = "fe2e5f7";
+    private static final String RELEASE = Release.PREVIOUS;
 
     private static Release released;
     private static File jar;
@@ -56,12 +57,15 @@ final class ReleasedApiTest {
                 .isZero();
     }
 
-    /** Names count too, because JSON and generated code use them. */
+    /** Names count too, because JSON and generated code use them. A field between nodes may become reserved. */
     @Test
     void everyProtobufFieldValueAndMethodIsUnchanged() throws Exception {
         Set<String> before = definitions(released.classes());
         assertThat(before).anyMatch(definition -> definition.startsWith("kvcluster.v1.KvService.Get "));
-        assertThat(definitions(getClass().getClassLoader())).containsAll(before);
+        Set<String> now = definitions(getClass().getClassLoader());
+        before.removeIf(
+                field -> now.contains("reserved " + field.replaceFirst("(?s)\\.\\w+ .*?number: (\\d+).*", " $1")));
+        assertThat(now).containsAll(before);
     }
 
     /** Describes the files that declare the released messages. */
@@ -93,6 +97,12 @@ final class ReleasedApiTest {
                         + (field.getContainingOneof() == null
                                 ? ""
                                 : field.getContainingOneof().getName())));
+        if (message.getFile().getName().matches(".*/(peer|link)\\.proto")) {
+            message.toProto()
+                    .getReservedRangeList()
+                    .forEach(range -> IntStream.range(range.getStart(), range.getEnd())
+                            .forEach(number -> all.add("reserved " + message.getFullName() + " " + number)));
+        }
         message.getNestedTypes().forEach(type -> describe(type, all));
         message.getEnumTypes().forEach(type -> describe(type, all));
     }

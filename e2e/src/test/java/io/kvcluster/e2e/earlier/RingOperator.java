@@ -8,13 +8,21 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.e2e.testbed.PodAddress;
 import io.kvcluster.proto.admin.AddressHint;
+import io.kvcluster.proto.admin.FetchRingRequest;
 import io.kvcluster.proto.admin.NodeAdminServiceGrpc;
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
 import io.kvcluster.proto.admin.WatchStatusRequest;
+import io.kvcluster.proto.backup.BackupServiceGrpc;
+import io.kvcluster.proto.backup.PlanRestoreRequest;
+import io.kvcluster.proto.backup.PlanRestoreResponse;
+import io.kvcluster.proto.backup.PlannedRestore;
+import io.kvcluster.proto.backup.RestorePartitionsRequest;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.CopyProof;
@@ -30,15 +38,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Stands in for the current operator, which is upgraded first: it builds rings and pushes them to all nodes. */
 final class RingOperator {
     static final int PARTITIONS = 8;
+    private static final String CLUSTER_ID = "11111111-1111-4111-8111-111111111111";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -51,27 +60,70 @@ final class RingOperator {
     }
 
     /** Creates and pushes the initial ring, with majority quorums. */
-    void firstRing(String conflictResolution, int replicationFactor) {
-        List<RingChange.NewMember> all = new ArrayList<>();
-        for (int member = 0; member < Members.COUNT; member++) {
-            all.add(newMember(member));
-        }
+    void firstRing() {
+        push(((RingChange.Created) RingChange.first(initialRing(CLUSTER_ID))).ring());
+    }
+
+    private RingChange.InitialRing initialRing(String clusterId) {
         Defaults defaults = Defaults.newBuilder()
                 .setConsistency("quorum")
-                .setConflictResolution(conflictResolution)
+                .setConflictResolution("LastWriterWins")
                 .setDurability("Fsync")
                 .build();
-        int majority = replicationFactor / 2 + 1;
-        RingChange.Result made = RingChange.first(new RingChange.InitialRing(
-                "upgraded",
-                "11111111-1111-4111-8111-111111111111",
-                all,
-                replicationFactor,
-                majority,
-                majority,
-                PARTITIONS,
-                defaults));
-        push(((RingChange.Created) made).ring());
+        List<RingChange.NewMember> all =
+                IntStream.range(0, Members.COUNT).mapToObj(this::newMember).toList();
+        return new RingChange.InitialRing(
+                "upgraded", clusterId, all, Members.COUNT, 2, 2, PARTITIONS, defaults, false, commonLevel());
+    }
+
+    private ProtocolLevel commonLevel() {
+        return ProtocolLevel.commonTo(
+                IntStream.range(0, Members.COUNT).map(member -> status(member).getProtocolMax()));
+    }
+
+    /** Continues with the ring that the members have stored. */
+    void resume() {
+        status(0);
+        push(((RingCheck.Valid) Ring.of(callAdmin(0, admin -> admin.fetchRing(FetchRingRequest.getDefaultInstance()))
+                        .getRing()))
+                .ring());
+    }
+
+    /** Ends an upgrade. */
+    void raiseLevel() {
+        push(((RingCheck.Valid) RingChange.next(
+                        ring, table -> table.setProtocol(commonLevel().toField())))
+                .ring());
+    }
+
+    /** Creates a cluster from the latest recovery point in the members' {@code KV_RESTORE_DIR}. */
+    void restore() {
+        status(0);
+        PlanRestoreRequest request =
+                PlanRestoreRequest.newBuilder().setClusterId(CLUSTER_ID).build();
+        PlanRestoreResponse response = await("the plan")
+                .atMost(TIMEOUT)
+                .until(
+                        () -> call(
+                                0,
+                                channel -> BackupServiceGrpc.newBlockingStub(channel)
+                                        .planRestore(request)),
+                        each -> each.hasPlanned() || each.hasProblem());
+        assertThat(response.hasPlanned()).as("%s", response).isTrue();
+        PlannedRestore plan = response.getPlanned();
+        push(((RingChange.Created)
+                        RingChange.firstLoading(initialRing(CLUSTER_ID.replace('1', '2')), plan.getPlanSha256()))
+                .ring());
+        RestorePartitionsRequest all = RestorePartitionsRequest.newBuilder()
+                .setPlan(plan.getPlan())
+                .addAllPartitions(
+                        IntStream.range(0, plan.getPartitions()).boxed().toList())
+                .build();
+        call(0, channel -> BackupServiceGrpc.newBlockingStub(channel).restorePartitions(all));
+        await("the restore")
+                .atMost(TIMEOUT)
+                .until(() -> status(0).getRestore().getLoadedCount() == plan.getPartitions());
+        push(((RingCheck.Valid) RingChange.next(ring, RingTable.Builder::clearLoading)).ring());
     }
 
     private RingChange.NewMember newMember(int member) {
@@ -144,14 +196,9 @@ final class RingOperator {
                                 copy.getExchangedList(),
                                 copy.getMetList()))
                         .toList(),
-                Optional.of(status.getGroupsList().stream()
+                status.getGroupsList().stream()
                         .map(group -> new GroupReport(group.getPartition(), group.getChangedEpoch(), group.getWaits()))
-                        .toList()));
-    }
-
-    /** Pushes the ring again, with the protocol versions that the members report now. */
-    void pushAgain() {
-        push(ring);
+                        .toList());
     }
 
     private void push(Ring next) {
@@ -187,13 +234,19 @@ final class RingOperator {
     }
 
     private <T> T callAdmin(int member, Function<NodeAdminServiceGrpc.NodeAdminServiceBlockingStub, T> question) {
+        return call(
+                member,
+                channel -> question.apply(
+                        NodeAdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS)));
+    }
+
+    private <T> T call(int member, Function<ManagedChannel, T> request) {
         ManagedChannel channel = NettyChannelBuilder.forAddress(
                         members.node(member).address().host(), PodAddress.PEER_PORT)
                 .usePlaintext()
                 .build();
         try {
-            return question.apply(
-                    NodeAdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS));
+            return request.apply(channel);
         } finally {
             channel.shutdownNow();
         }

@@ -9,8 +9,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the {@code kv} command of one release. */
@@ -48,24 +46,5 @@ public record Shell(Release release, String servers) {
                 .as("kv of %s: %s: %s", release.name(), List.of(arguments), ended)
                 .isZero();
         return ended;
-    }
-
-    /** Returns all values of the key at quorum, or an empty set if it does not exist. */
-    TreeSet<String> values(String key) {
-        CommandResult ended = run("get", key, "-c", "quorum", "-o", "json");
-        JsonNode answer = ended.json();
-        assertThat(answer.path("outcome").asText())
-                .as("kv of %s: get %s: %s", release.name(), key, ended)
-                .isIn("found", "not-found");
-        if (!answer.has("value")) {
-            return new TreeSet<>();
-        }
-        return answer.has("siblings")
-                ? answer.path("siblings")
-                        .valueStream()
-                        .filter(sibling -> !sibling.path("deleted").asBoolean())
-                        .map(sibling -> sibling.path("value").asText())
-                        .collect(Collectors.toCollection(TreeSet::new))
-                : new TreeSet<>(List.of(answer.path("value").asText()));
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Compatibility with earlier releases: their stored data, their nodes in a mixed cluster, their {@code kv} and their client library. Each release
- * is a test resource created by {@code build/earlier-release}, and runs with the libraries of this build.
+ * Compatibility with earlier releases. The nodes, {@code kv} and client of the previous release are a test resource that
+ * {@code build/earlier-release} creates, and run with the libraries of this build. Of older builds, only data is kept.
  */
 @NullMarked
 package io.kvcluster.e2e.earlier;

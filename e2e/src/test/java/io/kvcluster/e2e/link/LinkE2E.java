@@ -140,7 +140,7 @@ final class LinkE2E {
     }
 
     private void releasedProgramsWork(Cluster east, Cluster west) throws IOException, ReflectiveOperationException {
-        Release release = Release.of("b0fcee6", directory);
+        Release release = Release.of(Release.PREVIOUS, directory);
         for (Cluster writer : List.of(east, west)) {
             NodeClient reader = (writer.equals(east) ? west : east).nodes().getFirst();
             String key = Regions.MULTI_WRITER_PREFIX + writer.name();

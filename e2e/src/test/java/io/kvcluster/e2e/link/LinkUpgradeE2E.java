@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Upgrades two linked clusters of release 1c97c0a2 one at a time, each with its operator, and restores a backup of that release. */
+/** Upgrades two linked clusters of the previous release one at a time, each with its operator, and restores a backup of that release. */
 @Scenario
 @Tag(Scenario.LINK)
 @Tag(Scenario.LENGTHY)
@@ -44,7 +44,7 @@ final class LinkUpgradeE2E {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void noAcknowledgedWriteIsLost(boolean secondaryFirst, @TempDir Path directory) throws Exception {
-        Installation earlier = Installation.firstWithLinks(directory);
+        Installation earlier = Installation.earlier(directory);
         try (Target first = target.openNamespace("-east-" + secondaryFirst, earlier);
                 Target second = target.openNamespace("-west-" + secondaryFirst, earlier);
                 Bucket bucket = new Bucket(first, directory);

@@ -60,7 +60,7 @@ final class PlatformSettingsE2E {
     @Tag(Scenario.UPGRADE)
     @Tag(Ability.NEEDS_EARLIER_IMAGES)
     void anUpgradeOfTheOperatorChangesNoServiceAndNoLabel(@TempDir Path directory) {
-        Installation earlier = Installation.lastWithoutServiceSettings(directory);
+        Installation earlier = Installation.earlier(directory);
         try (Target upgraded = target.openNamespace("-platform", earlier)) {
             Cluster cluster = new Cluster(upgraded, "platform");
             cluster.apply(Spec.single(upgraded)
@@ -72,7 +72,10 @@ final class PlatformSettingsE2E {
             List<Service> services = list(cluster, Service.class);
 
             upgraded.upgradeOperator(Installation.current());
-            cluster.awaitStatus("reported by the new operator", status -> "Off".equals(status.backupState()));
+            cluster.awaitStatus(
+                    "reported by the new operator",
+                    status -> status.unsafeSettings() != null
+                            && !status.unsafeSettings().isEmpty());
             change(cluster, "{healing: {replaceAfter: 6m}}");
 
             assertThat(list(cluster, Service.class))

@@ -11,6 +11,7 @@ import io.kvcluster.crd.SecurityState.PeerTlsStage;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
+import io.kvcluster.e2e.earlier.Release;
 import io.kvcluster.e2e.earlier.ReleasedClient;
 import io.kvcluster.e2e.testbed.Scenario;
 import io.kvcluster.e2e.testbed.Target;
@@ -98,7 +99,7 @@ final class ClientAuthMigrationE2E {
     }
 
     private void releasedClientWorks() throws Exception {
-        try (ReleasedClient client = ReleasedClient.of("b0fcee6", directory, cluster.seeds())) {
+        try (ReleasedClient client = ReleasedClient.of(Release.PREVIOUS, directory, cluster.seeds())) {
             for (Level level : List.of(Level.QUORUM, Level.STRONG)) {
                 client.put("released", level.label(), level);
                 assertThat(client.get("released", level)).isEqualTo(level.label());

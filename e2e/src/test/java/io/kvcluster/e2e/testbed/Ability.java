@@ -48,7 +48,7 @@ public enum Ability {
     PROXY("set S3_HOST"),
     /** Install further operators with Helm, each in its own namespace. */
     HELM("on Kubernetes, let the tests install the operator"),
-    /** Run the chart and the images of release b0fcee6. */
+    /** Run the chart and the images of the previous release. */
     EARLIER_IMAGES("on Kubernetes, set EARLIER_TAG"),
     /** Run curl in a pod with a projected ServiceAccount token. */
     CURL_POD("on Kubernetes, set CURL_IMAGE"),

@@ -1,5 +1,6 @@
 package io.kvcluster.e2e.testbed;
 
+import io.kvcluster.e2e.earlier.Release;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +12,6 @@ import java.util.stream.Stream;
  * @param values further chart values, each as for {@code helm --set}
  */
 public record Installation(Path chart, String operatorImage, String nodeImage, List<String> values) {
-    private static final String EARLIER_COMMIT = "b0fcee6";
-
     public Installation {
         values = List.copyOf(values);
     }
@@ -38,28 +37,15 @@ public record Installation(Path chart, String operatorImage, String nodeImage, L
     }
 
     /**
-     * Returns release b0fcee6, which has no security features. Requires {@link Ability#EARLIER_IMAGES}.
+     * Returns the previous release. Requires {@link Ability#EARLIER_IMAGES}.
      *
      * @param directory receives the chart from the Git history
      */
     public static Installation earlier(Path directory) {
-        return release(EARLIER_COMMIT, Settings.text("earlierTag").orElseThrow(), directory);
-    }
-
-    /** Returns release 1c97c0a2, the first with links. Its images have that tag. Requires {@link Ability#EARLIER_IMAGES}. */
-    public static Installation firstWithLinks(Path directory) {
-        return release("1c97c0a2", "1c97c0a2", directory);
-    }
-
-    /** Returns release fe2e5f74, the last without spec.service. Its images have that tag. Requires {@link Ability#EARLIER_IMAGES}. */
-    public static Installation lastWithoutServiceSettings(Path directory) {
-        return release("fe2e5f74", "fe2e5f74", directory);
-    }
-
-    private static Installation release(String commit, String tag, Path directory) {
+        String tag = Settings.text("earlierTag").orElseThrow();
         Path chart = directory.resolve("chart.tar");
         Hook.run(
-                List.of("git", "-C", "..", "archive", "--output", chart.toString(), commit, "helm/kvcluster"),
+                List.of("git", "-C", "..", "archive", "--output", chart.toString(), Release.PREVIOUS, "helm/kvcluster"),
                 Map.of());
         Hook.run(List.of("tar", "-xf", chart.toString(), "-C", directory.toString()), Map.of());
         return new Installation(
@@ -69,9 +55,9 @@ public record Installation(Path chart, String operatorImage, String nodeImage, L
                 List.of());
     }
 
-    /** Requires {@link Ability#EARLIER_IMAGES}. */
-    public static String earlierNodeImage() {
-        return tagged(Settings.nodeImage(), Settings.text("earlierTag").orElseThrow());
+    /** Returns this release with the node image of a build before the previous release. Requires {@link Ability#EARLIER_IMAGES}. */
+    public Installation withUnsupportedNodes() {
+        return new Installation(chart, operatorImage, tagged(nodeImage, "fe2e5f74"), values);
     }
 
     private static String tagged(String image, String tag) {

@@ -7,7 +7,6 @@ import java.io.PrintWriter;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.util.List;
 
 /** The localhost port that leads to the operator's console. The state directory records its URL for other commands. */
@@ -37,12 +36,7 @@ final class ConsolePort {
         }
     }
 
-    /** Prints nothing for a cluster that an earlier release runs. */
     static void print(StateDirectory folder, PrintWriter out) throws IOException {
-        try {
-            out.println("Web console: " + Files.readString(folder.path().resolve(FILE)));
-        } catch (NoSuchFileException _) {
-            // Its "kv local up" has printed the URL.
-        }
+        out.println("Web console: " + Files.readString(folder.path().resolve(FILE)));
     }
 }

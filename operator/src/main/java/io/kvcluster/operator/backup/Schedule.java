@@ -4,7 +4,6 @@ import io.kvcluster.crd.BackupSchedule;
 import io.kvcluster.crd.KvBackup;
 import io.kvcluster.crd.KvBackupSpec;
 import io.kvcluster.operator.resources.ClusterKey;
-import io.kvcluster.operator.resources.Durations;
 import io.kvcluster.operator.resources.Labels;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -51,7 +50,7 @@ sealed interface Schedule {
             backup.getMetadata().setNamespace(cluster.namespace());
             backup.getMetadata().setName(cluster.name() + SUFFIX.format(run));
             backup.getMetadata().setLabels(Map.of(Labels.SCHEDULE, cluster.name()));
-            backup.setSpec(new KvBackupSpec(cluster.name(), Durations.withOneUnit(spec.keepFor())));
+            backup.setSpec(new KvBackupSpec(cluster.name(), spec.keepFor()));
             return backup;
         }
     }

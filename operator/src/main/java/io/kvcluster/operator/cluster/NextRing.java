@@ -2,7 +2,6 @@ package io.kvcluster.operator.cluster;
 
 import io.kvcluster.crd.Durability;
 import io.kvcluster.crd.KvClusterSpec;
-import io.kvcluster.crd.ReplicationDelay;
 import io.kvcluster.operator.link.LinkPlan;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.moves.RecoveryRequest;
@@ -19,6 +18,7 @@ import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -35,12 +35,10 @@ import java.util.Optional;
  * <p>Changes to the link and the read-only flag come first ({@link LinkPlan}, {@link PolicyChange}). They need only the
  * majority, so that no single member can delay a promotion, or the end of a pause.
  *
- * <p>Changes to defaults come next. They affect no partition, so requests from the previous epoch stay valid and no
+ * <p>Changes to the protocol level ({@link Upgrades}) and to defaults come next. They affect no partition, so requests from the previous epoch stay valid and no
  * pod restarts (ADR 11). Changes to members, replication factor and quorums follow ({@link RingMoves}).
  */
 final class NextRing {
-    private static final String STRONG = "strong";
-
     private NextRing() {}
 
     /** @param distributed whether every reachable member has the current ring */
@@ -90,7 +88,17 @@ final class NextRing {
 
     private static Optional<Step.AdvanceRing> next(
             Observation observation, Ring ring, RingMoves.Decision moves, List<Wait> waits) {
-        Defaults wanted = defaults(observation, ring, waits);
+        Optional<ProtocolLevel> raised = new Upgrades(observation).raisedLevel(ring);
+        if (raised.isPresent()) {
+            return advance(
+                    observation,
+                    RingChange.next(
+                            ring, table -> table.setProtocol(raised.get().toField())),
+                    "the upgrade has finished: peer protocol " + ring.level().version() + " -> "
+                            + raised.get().version(),
+                    waits);
+        }
+        Defaults wanted = defaults(observation.spec(), ring);
         // Single-leader mode does not support siblings, so leave that mode before changing conflict resolution.
         boolean later = ring.table().getMode() == Mode.SINGLE_LEADER
                 && !wanted.getConflictResolution().equals(ring.defaults().getConflictResolution());
@@ -119,47 +127,12 @@ final class NextRing {
         return moves.next().map(next -> new Step.AdvanceRing(next.ring(), next.change(), next.routine()));
     }
 
-    /**
-     * Returns the defaults for the next ring. <b>Must</b>: releases without Raft reject a ring whose default level is
-     * strong, so that level is set only after every member has reported Raft support. Once set, it is not withdrawn
-     * when a member goes down.
-     */
-    private static Defaults defaults(Observation observation, Ring ring, List<Wait> waits) {
-        Defaults wanted = defaults(observation.spec());
+    private static Defaults defaults(KvClusterSpec spec, Ring ring) {
+        Defaults.Builder wanted = defaults(spec).toBuilder();
         if (ring.table().getMode() == Mode.SINGLE_LEADER) {
-            Optional<ReplicationDelay> delay = ReplicationDelays.of(observation.spec());
-            wanted = delay.isEmpty()
-                    ? wanted
-                    : wanted.toBuilder()
-                            .setReplicationDelay(ReplicationDelays.toProto(delay.get()))
-                            .build();
+            ReplicationDelays.of(spec).map(ReplicationDelays::toProto).ifPresent(wanted::setReplicationDelay);
         }
-        if (!wanted.getConsistency().equals(STRONG)
-                || ring.defaults().getConsistency().equals(STRONG)) {
-            return wanted;
-        }
-        Optional<Member> missing = ring.members().stream()
-                .filter(member -> !member.getDiskGone())
-                .filter(member -> observation
-                        .report(member)
-                        .filter(report -> report.moves().groups().isPresent())
-                        .isEmpty())
-                .findFirst();
-        missing.ifPresent(member -> waits.add(new Wait(
-                Check.CHANGE_HELD,
-                "KvCluster/" + observation.key().name(),
-                "the default consistency level stays quorum until every member is up and supports level strong; "
-                        + member.getName() + " has not reported support",
-                "set spec.image to a release that supports level strong, and make sure that the pod is running")));
-        return missing.isEmpty() ? wanted : firstDefaults(observation.spec());
-    }
-
-    /** Returns defaults that every release accepts. */
-    static Defaults firstDefaults(KvClusterSpec spec) {
-        Defaults wanted = defaults(spec);
-        return wanted.getConsistency().equals(STRONG)
-                ? wanted.toBuilder().setConsistency("quorum").build()
-                : wanted;
+        return wanted.build();
     }
 
     private static Optional<Step.AdvanceRing> advance(
@@ -247,7 +220,7 @@ final class NextRing {
         return millis == 0 ? defaults.getDurability() : defaults.getDurability() + " " + millis + " ms";
     }
 
-    private static Defaults defaults(KvClusterSpec spec) {
+    static Defaults defaults(KvClusterSpec spec) {
         Defaults.Builder defaults = Defaults.newBuilder()
                 .setConsistency(spec.defaultLevel().name().toLowerCase(Locale.ROOT))
                 .setConflictResolution(

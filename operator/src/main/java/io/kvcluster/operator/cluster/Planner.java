@@ -34,7 +34,14 @@ final class Planner {
         if (observation.spec().paused()) {
             return new Plan(steps, List.of(paused()), new MoveProgress.Unknown());
         }
+        Upgrades upgrades = new Upgrades(observation);
+        Optional<Wait> older = upgrades.olderCluster();
+        if (older.isPresent() && !observation.spec().stopped()) {
+            return new Plan(steps, List.of(older.get()), new MoveProgress.Unknown());
+        }
         List<Wait> waits = new ArrayList<>();
+        Optional<Wait> unknownRelease = upgrades.unknownRelease();
+        unknownRelease.ifPresent(waits::add);
         Optional<Wait> quarantine = Pvcs.quarantined(observation);
         quarantine.ifPresent(waits::add);
         PodProblems.plan(observation, waits);
@@ -44,6 +51,7 @@ final class Planner {
         archives.earlierCluster().ifPresent(waits::add);
         RestoreWaits.skipped(observation).ifPresent(waits::add);
         boolean pods = quarantine.isEmpty()
+                && unknownRelease.isEmpty()
                 && !archives.delaysFirstPods()
                 && !observation.security().delaysFirstPods();
         ObjectPlan.plan(observation, podDefaults, pods, steps, waits);
@@ -58,6 +66,7 @@ final class Planner {
         }
         MoveProgress progress =
                 quarantine.isEmpty() ? RingPlan.plan(observation, steps, waits) : new MoveProgress.Unknown();
+        upgrades.outdatedPod().ifPresent(waits::add);
         BlockedSpecChanges.plan(observation, waits);
         waits.addAll(HeldSettings.warnings(observation));
         WrongZones.plan(observation, waits);

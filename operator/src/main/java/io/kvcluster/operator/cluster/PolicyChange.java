@@ -7,7 +7,6 @@ import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Confirmation;
 import io.kvcluster.operator.observation.HeldSettings;
 import io.kvcluster.operator.observation.Observation;
-import io.kvcluster.operator.observation.ReleaseSupport;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.RingTable;
@@ -72,12 +71,10 @@ final class PolicyChange {
     }
 
     private Optional<LinkPlan.Action> begin() {
-        Optional<String> outdated = ReleaseSupport.firstWithout(
-                observation, ring, report -> report.siblings().isPresent());
-        return outdated.isPresent()
+        return !ring.level().hasSiblingChecks()
                 ? unconfirmed(
-                        outdated.get() + " has not reported that it can count siblings",
-                        "set spec.image to a current release, and make sure that the pod is running")
+                        "the cluster cannot count siblings until its upgrade has finished",
+                        "restart the pods with a current release")
                 : write(
                         "count the keys with siblings",
                         table -> table.getSiblingCheckBuilder().setId(loss.id()));

@@ -58,7 +58,7 @@ final class RestorePlanner {
             return Optional.empty();
         }
         Optional<Wait> refusal = RestoreWaits.differentPolicy(
-                        plan.get().planned(), NextRing.firstDefaults(observation.spec()))
+                        plan.get().planned(), NextRing.defaults(observation.spec()))
                 .or(() -> RestoreWaits.otherNamespace(plan.get().planned(), observation))
                 .or(() -> RestoreWaits.lostProtection(plan.get().planned(), observation));
         refusal.ifPresent(waits::add);

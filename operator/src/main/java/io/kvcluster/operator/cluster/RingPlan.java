@@ -3,10 +3,8 @@ package io.kvcluster.operator.cluster;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.Link;
 import io.kvcluster.operator.link.LinkPlan;
-import io.kvcluster.operator.link.LinkSupport;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.moves.ReplacedStores;
-import io.kvcluster.operator.moves.SingleLeaderMode;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.nodeadmin.NodeTarget;
 import io.kvcluster.operator.nodeadmin.Publication;
@@ -22,6 +20,7 @@ import io.kvcluster.operator.restore.StoredPlan;
 import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.EpochRule;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.ArrayList;
@@ -215,10 +214,9 @@ final class RingPlan {
         }
         KvClusterSpec spec = observation.spec();
         Optional<Link> secondary = Optional.ofNullable(spec.link()).filter(link -> link.role() == Link.Role.SECONDARY);
-        Optional<Wait> unsupported = secondary.flatMap(_ -> LinkSupport.ofFirstMembers(observation));
-        if (unsupported.isPresent()) {
-            waits.add(unsupported.get());
-            return;
+        ProtocolLevel level = ProtocolLevel.commonTo(reports().stream().mapToInt(NodeReport::protocolMax));
+        if (!ProtocolLevel.OLDEST.admits(level.version())) {
+            return; // Upgrades reports the pod.
         }
         Optional<StoredPlan> plan = spec.restoreSource()
                 .flatMap(source -> RestorePlanner.planForFirstRing(observation, source, steps, waits));
@@ -231,10 +229,9 @@ final class RingPlan {
                 spec.readQuorum(),
                 spec.writeQuorum(),
                 spec.partitions(),
-                NextRing.firstDefaults(spec),
-                spec.ledByOne()
-                        && plan.isEmpty()
-                        && observation.pods().values().stream().allMatch(SingleLeaderMode::isSupportedBy),
+                NextRing.defaults(spec),
+                spec.ledByOne() && plan.isEmpty(),
+                level,
                 plan,
                 secondary.map(LinkPlan::desired)));
     }

@@ -16,6 +16,7 @@ import io.kvcluster.operator.resources.PruneProtection;
 import io.kvcluster.operator.restore.Import;
 import io.kvcluster.operator.restore.StoredPlan;
 import io.kvcluster.proto.ring.Defaults;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.DesiredLink;
 import io.kvcluster.ring.change.RingChange;
@@ -264,12 +265,22 @@ sealed interface Step {
             int partitions,
             Defaults defaults,
             boolean singleLeader,
+            ProtocolLevel level,
             Optional<StoredPlan> restore,
             Optional<DesiredLink> secondary)
             implements Step {
         RingChange.Result ring(String cluster, String clusterId) {
             RingChange.InitialRing initial = new RingChange.InitialRing(
-                    cluster, clusterId, members, replicationFactor, read, write, partitions, defaults, singleLeader);
+                    cluster,
+                    clusterId,
+                    members,
+                    replicationFactor,
+                    read,
+                    write,
+                    partitions,
+                    defaults,
+                    singleLeader,
+                    level);
             return restore.map(plan ->
                             RingChange.firstLoading(initial, plan.planned().getPlanSha256()))
                     .or(() -> secondary.map(link -> RingChange.firstSecondary(initial, link)))

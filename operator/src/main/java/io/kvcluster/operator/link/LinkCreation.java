@@ -21,8 +21,7 @@ final class LinkCreation {
 
     static Optional<LinkPlan.Action> decide(Observation observation, Ring ring, Link wanted, List<Wait> waits) {
         Optional<Wait> obstacle = earlierRefusal(observation)
-                .or(() -> pendingChange(observation, ring, wanted).map(LinkCreation::pending))
-                .or(() -> LinkSupport.ofMembers(observation, ring, "spec.link"));
+                .or(() -> pendingChange(observation, ring, wanted).map(LinkCreation::pending));
         if (obstacle.isPresent()) {
             waits.add(obstacle.get());
             return Optional.empty();

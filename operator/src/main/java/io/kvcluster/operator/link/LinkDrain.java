@@ -103,9 +103,12 @@ final class LinkDrain {
         if (!anyConnected(_ -> true)) {
             return Optional.of("the link is not connected");
         }
-        return LinkSupport.lacksDrainRequests(observation, ring)
-                .or(() -> anyConnected(LinkStatus::hasRemoteDrain) ? Optional.empty() : Optional.of(other()))
-                .map(outdated -> outdated + " runs a release without drain requests");
+        if (!ring.level().hasDrainRequests()) {
+            return Optional.of("this cluster cannot request a drain until its upgrade has finished");
+        }
+        return anyConnected(LinkStatus::hasRemoteDrain)
+                ? Optional.empty()
+                : Optional.of(other() + " runs a release without drain requests");
     }
 
     private boolean isOverdue() {

@@ -79,13 +79,9 @@ public final class LinkPlan {
         if (readOnly == ring.isReadOnly()) {
             return Optional.empty();
         }
-        Optional<Wait> unsupported = LinkSupport.ofMembers(observation, ring, "spec.readOnly");
-        unsupported.ifPresent(waits::add);
-        return unsupported.isPresent()
-                ? Optional.empty()
-                : Optional.of(new Write(
-                        RingChange.next(ring, table -> table.setReadOnly(readOnly)),
-                        readOnly ? "refuse writes" : "accept writes again"));
+        return Optional.of(new Write(
+                RingChange.next(ring, table -> table.setReadOnly(readOnly)),
+                readOnly ? "refuse writes" : "accept writes again"));
     }
 
     private Optional<Action> link() {
@@ -145,7 +141,6 @@ public final class LinkPlan {
                 .or(() -> LinkLosses.diverged(observation, ring))
                 .or(() -> LinkDrain.served(ring))
                 .ifPresent(waits::add);
-        LinkSupport.downgrade(observation, ring).ifPresent(waits::add);
         if (ring.link().isSecondary() && ring.isLoading()) {
             waits.add(new Wait(
                     Check.INITIAL_COPY,

@@ -1,7 +1,6 @@
 package io.kvcluster.operator.moves;
 
 import io.kvcluster.crd.KvClusterSpec;
-import io.kvcluster.operator.link.LinkSupport;
 import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
@@ -52,11 +51,16 @@ record DesiredMembers(DesiredRingState wanted, List<Wait> waits) {
                 && matchesSpec(ring, spec);
     }
 
+    /** <b>Must</b>: a restore runs leaderless, because a leader trusts its own replica, which the import may not have reached. */
+    static boolean wantsSingleLeader(KvClusterSpec spec, Ring ring) {
+        return spec.ledByOne() && !ring.isLoading();
+    }
+
     private static boolean matchesSpec(Ring ring, KvClusterSpec spec) {
         return ring.members().stream().allMatch(member -> member.getState() == MemberState.NORMAL)
                 && ring.table().getPartitionsList().stream()
                         .allMatch(partition -> matchesSpec(partition, spec)
-                                && partition.getSingleLeader() == SingleLeaderMode.isRequested(spec, ring));
+                                && partition.getSingleLeader() == wantsSingleLeader(spec, ring));
     }
 
     private static boolean matchesSpec(Partition partition, KvClusterSpec spec) {
@@ -72,7 +76,7 @@ record DesiredMembers(DesiredRingState wanted, List<Wait> waits) {
         Map<String, Boolean> gone = ReplacedStores.of(observation, ring, waits);
         KvClusterSpec spec = observation.spec();
         DesiredRingState wanted = DesiredRingState.of(spec.replicationFactor(), spec.readQuorum(), spec.writeQuorum())
-                .withSingleLeader(SingleLeaderMode.isWanted(observation, ring, waits))
+                .withSingleLeader(wantsSingleLeader(spec, ring))
                 .leaving(leave)
                 .replacing(gone);
         List<NewMember> joiners = joiners(observation, ring, leave, waits);
@@ -156,15 +160,12 @@ record DesiredMembers(DesiredRingState wanted, List<Wait> waits) {
                             + ", which is already in the ring; one volume is a copy of the other",
                     "identify the cloned volume and delete its PVC and pod; this deletes the data on that volume"));
         }
-        if (!nodeReport.moves().supported()) {
-            return Optional.of(RingMoves.movesUnsupported(name));
-        }
-        if (LinkSupport.isRequiredBy(ring) && !nodeReport.link().supported()) {
+        if (!ring.level().admits(nodeReport.protocolMax())) {
             return Optional.of(cannotJoin(
-                    Check.LINK_NOT_SUPPORTED,
+                    Check.MEMBER_HELD,
                     name,
-                    "it runs a release without support for links and read-only clusters",
-                    "set spec.image to a release that supports links"));
+                    "its release is too old for the cluster",
+                    "set spec.image to a current release"));
         }
         return nodeReport.clusterId().isEmpty() ? Optional.empty() : checkFormerMember(ring, name, nodeReport);
     }

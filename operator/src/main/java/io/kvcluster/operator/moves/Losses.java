@@ -5,7 +5,6 @@ import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.Startup;
 import io.kvcluster.proto.ring.Member;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.ForcedRecovery;
 import java.time.Duration;
@@ -104,18 +103,6 @@ record Losses(List<Member> survivors, List<Member> storeLost, List<Member> unrea
             damaged.put(store, partitions);
         });
         return ForcedRecovery.preview(ring, lostStores(), damaged);
-    }
-
-    /** Survivors whose release would reject a ring with a recovery record. */
-    List<Member> outdated(Observation observation, Ring ring) {
-        return survivors.stream()
-                .filter(member -> observation
-                        .report(member)
-                        .filter(report -> report.ringEpoch() > 0
-                                && (report.health().isEmpty()
-                                        || (ring.link().isBound() && report.protocolMax() < PeerProtocol.LINK_LOSSES)))
-                        .isPresent())
-                .toList();
     }
 
     private Map<String, PartitionHealth> health(Observation observation) {

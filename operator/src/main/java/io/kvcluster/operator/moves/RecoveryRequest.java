@@ -114,8 +114,7 @@ public final class RecoveryRequest {
                 .toList();
         if (rolledBack.isEmpty()
                 || needed
-                || 2 * caughtUp.size() <= ring.members().size()
-                || !losses.outdated(observation, ring).isEmpty()) {
+                || 2 * caughtUp.size() <= ring.members().size()) {
             return new None();
         }
         return ForcedRecovery.apply(ring, Set.of()) instanceof RingCheck.Valid(Ring next)
@@ -191,15 +190,6 @@ public final class RecoveryRequest {
     private Decision applyWhenPossible(String value) {
         if (!losses.undecided().isEmpty()) {
             return whileUndecided(value);
-        }
-        List<Member> outdated = losses.outdated(observation, ring);
-        if (!outdated.isEmpty()) {
-            warn(
-                    Check.RECOVERY_HELD,
-                    "these surviving members run a release without forced recovery"
-                            + (ring.link().isBound() ? " of linked clusters: " : ": ") + RecoveryText.names(outdated),
-                    "set spec.image to a current release and delete those pods, but not their PersistentVolumeClaims");
-            return new None();
         }
         return switch (ForcedRecovery.apply(ring, losses.lostStores())) {
             case RingCheck.Valid(Ring next) -> new Apply(next, summary());

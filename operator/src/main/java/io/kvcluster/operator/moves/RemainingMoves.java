@@ -67,7 +67,7 @@ final class RemainingMoves {
                         || partition.getWrite() != observation.spec().writeQuorum());
         boolean otherMode = ring.table().getPartitionsList().stream()
                 .anyMatch(partition ->
-                        partition.getSingleLeader() != SingleLeaderMode.isRequested(observation.spec(), ring));
+                        partition.getSingleLeader() != DesiredMembers.wantsSingleLeader(observation.spec(), ring));
         if (otherCopies) {
             return "ChangeCopies";
         }

@@ -1,17 +1,14 @@
 package io.kvcluster.operator.moves;
 
 import io.kvcluster.crd.KvClusterStatus;
-import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
-import io.kvcluster.operator.observation.ReleaseSupport;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.volumes.Pvcs;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
-import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.DesiredRingState;
 import io.kvcluster.ring.change.DrainProof;
@@ -156,63 +153,9 @@ public final class RingMoves {
             }
             case RingMachine.Changed changed -> {
                 addWaits(changed.waits());
-                yield ifMovesSupported(changed);
+                yield Optional.of(new Next(changed.ring(), shortened(changed.steps()), changed.sameMembers()));
             }
         };
-    }
-
-    private Optional<Next> ifMovesSupported(RingMachine.Changed changed) {
-        Optional<Wait> unsupported = moves(changed.ring()) || addsMember(changed.ring())
-                ? checkMoveSupport(changed.ring())
-                : Optional.empty();
-        if (unsupported.isPresent()) {
-            waits.add(unsupported.get());
-            return Optional.empty();
-        }
-        return Optional.of(new Next(changed.ring(), shortened(changed.steps()), changed.sameMembers()));
-    }
-
-    /**
-     * Returns a wait if a member may not support moves, because it would write to the source replicas only. No move
-     * starts until every member, reachable or not, is known to support moves, and none continues if a serving member
-     * does not. Replaced members and stores whose PVC was deleted are exempt because they never write again.
-     */
-    private Optional<Wait> checkMoveSupport(Ring next) {
-        boolean begun = moves(ring);
-        return ring.members().stream()
-                .filter(member -> next.member(member.getStoreId())
-                        .filter(then -> then.getState() != MemberState.REPLACED)
-                        .isPresent())
-                .filter(member -> !ReplacedStores.isReplaceable(observation, member))
-                .filter(member -> !(begun && isSilent(member)) && !supportsMoves(member))
-                .findFirst()
-                .map(member -> movesUnsupported(member.getName()));
-    }
-
-    /** A release without moves rejects a ring in single-leader mode or with a recovery record. */
-    private boolean supportsMoves(Member member) {
-        boolean required = ring.table().getMode() == Mode.SINGLE_LEADER || ring.recoveryEpoch() > 0;
-        return ReleaseSupport.isSupportedBy(
-                observation, member, report -> report.moves().supported(), required);
-    }
-
-    /** Returns whether the next ring adds a member, which implies moves. */
-    private boolean addsMember(Ring next) {
-        return next.members().stream()
-                .anyMatch(member -> ring.member(member.getStoreId()).isEmpty());
-    }
-
-    private boolean isSilent(Member member) {
-        return observation.report(member).filter(NodeReport::isServing).isEmpty();
-    }
-
-    static Wait movesUnsupported(String pod) {
-        return new Wait(
-                Check.MOVES_NOT_FOLLOWED,
-                "Pod/" + pod,
-                pod
-                        + " has not reported support for partition moves: it is unreachable or runs a release without that support",
-                "make sure that the pod is serving and that spec.image is a release that supports partition moves");
     }
 
     /**
@@ -308,10 +251,6 @@ public final class RingMoves {
 
     private String cluster() {
         return "KvCluster/" + observation.key().name();
-    }
-
-    private static boolean moves(Ring ring) {
-        return !ring.moving().isEmpty();
     }
 
     private static String shortened(List<String> steps) {

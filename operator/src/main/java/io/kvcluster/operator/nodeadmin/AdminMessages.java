@@ -12,7 +12,6 @@ import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.admin.PeerView;
 import io.kvcluster.proto.admin.PushRingRequest;
 import io.kvcluster.proto.admin.PushRingResponse;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
@@ -63,17 +62,13 @@ final class AdminMessages {
                                 .collect(Collectors.toMap(
                                         LedGroup::getPartition, AdminMessages::led, (_, last) -> last))),
                 new Moves(
-                        status.getFollowsMoves(),
                         status.getCopiesList().stream().map(AdminMessages::copy).toList(),
                         drain(status),
                         groups(status)),
                 health(status),
                 status.hasArchive() ? Optional.of(status.getArchive()) : Optional.empty(),
                 status.hasRestore() ? Optional.of(status.getRestore()) : Optional.empty(),
-                new LinkReport(
-                        status.getProtocolMax() >= PeerProtocol.LINKS,
-                        status.getSupportsDrainRequests(),
-                        status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()),
+                new LinkReport(status.hasLink() ? Optional.of(status.getLink()) : Optional.empty()),
                 Optional.of(status.getSiblings())
                         .filter(_ -> status.hasSiblings())
                         .map(count -> new NodeReport.SiblingCount(count.getRingEpoch(), count.getKeysMap())),
@@ -98,12 +93,10 @@ final class AdminMessages {
                 health.getCatchingUp()));
     }
 
-    private static Optional<List<GroupReport>> groups(NodeStatus status) {
-        return status.getProtocolMax() < PeerProtocol.RAFT
-                ? Optional.empty()
-                : Optional.of(status.getGroupsList().stream()
-                        .map(group -> new GroupReport(group.getPartition(), group.getChangedEpoch(), group.getWaits()))
-                        .toList());
+    private static List<GroupReport> groups(NodeStatus status) {
+        return status.getGroupsList().stream()
+                .map(group -> new GroupReport(group.getPartition(), group.getChangedEpoch(), group.getWaits()))
+                .toList();
     }
 
     private static NodeReport.LeaderState led(LedGroup group) {

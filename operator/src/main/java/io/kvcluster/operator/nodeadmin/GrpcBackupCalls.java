@@ -1,7 +1,6 @@
 package io.kvcluster.operator.nodeadmin;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kvcluster.proto.backup.ApplyRetentionRequest;
 import io.kvcluster.proto.backup.ApplyRetentionResponse;
@@ -64,10 +63,7 @@ final class GrpcBackupCalls implements BackupCalls {
             return new CallResult.Responded<>(method.apply(
                     BackupServiceGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)));
         } catch (StatusRuntimeException e) {
-            return new CallResult.Failed<>(
-                    e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                            ? "the node's release does not support backups; upgrade the node image"
-                            : CallFailures.describe(e));
+            return new CallResult.Failed<>(CallFailures.describe(e));
         } finally {
             channel.shutdownNow();
         }

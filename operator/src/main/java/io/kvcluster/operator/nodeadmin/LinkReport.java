@@ -7,10 +7,9 @@ import java.util.Optional;
 /**
  * A node's part in a link to another cluster.
  *
- * @param supported whether the node's release accepts a ring that has a link or is read-only
  * @param status empty unless the node's ring has a link
  */
-public record LinkReport(boolean supported, boolean supportsDrainRequests, Optional<LinkStatus> status) {
+public record LinkReport(Optional<LinkStatus> status) {
     private static final long HOUR = 3_600;
     private static final List<Long> LAG_STEPS = List.of(1_800L, 600L, 300L, 120L, 60L, 30L, 10L, 5L);
 
@@ -29,16 +28,13 @@ public record LinkReport(boolean supported, boolean supportsDrainRequests, Optio
 
     /** The message is omitted because it can contain measurements. */
     LinkReport withoutLoad() {
-        return new LinkReport(
-                supported,
-                supportsDrainRequests,
-                status.map(exact -> exact.toBuilder()
-                        .setSendLagMillis(1_000 * roundedSeconds(lagMillis(exact)))
-                        .clearReceiveLagMillis()
-                        .clearCollectionDelayMillis()
-                        .clearSentBytes()
-                        .clearReceivedBytes()
-                        .clearMessage()
-                        .build()));
+        return new LinkReport(status.map(exact -> exact.toBuilder()
+                .setSendLagMillis(1_000 * roundedSeconds(lagMillis(exact)))
+                .clearReceiveLagMillis()
+                .clearCollectionDelayMillis()
+                .clearSentBytes()
+                .clearReceivedBytes()
+                .clearMessage()
+                .build()));
     }
 }

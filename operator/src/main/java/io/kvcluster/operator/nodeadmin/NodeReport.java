@@ -28,10 +28,10 @@ import java.util.Set;
  * @param protocolMax the newest peer protocol version that the node supports
  * @param load frequently changing values, which do not trigger a reconciliation
  * @param moves the node's progress in partition moves
- * @param health the partitions that cannot serve; empty before the first ring and for releases that do not report it
+ * @param health the partitions that cannot serve; empty before the first ring
  * @param archive the partitions that the node archives; empty without an archive, without a ring and during a restore
  * @param restore the node's share of a restore; empty until it has an assignment
- * @param siblings empty for releases that cannot count them
+ * @param siblings empty from release 1.0.0
  * @param refusedRedisCommands those of the last hour
  * @param possibleLoss whether a repair since the start could not rule out the loss of acknowledged writes
  */
@@ -197,24 +197,20 @@ public record NodeReport(
     /**
      * The node's progress in partition moves.
      *
-     * @param supported whether the node's release supports moves
      * @param copies copy progress of the moving partitions for which the node is a target
-     * @param drain the data that the node still holds. Empty before its first ring, while it cannot count, and for
-     *     releases without moves; an unknown amount never counts as drained.
-     * @param groups Raft state of the moving partitions; empty for releases without Raft
+     * @param drain the data that the node still holds. Empty before its first ring and while it cannot count;
+     *     an unknown amount never counts as drained.
+     * @param groups Raft state of the moving partitions
      */
-    public record Moves(
-            boolean supported, List<CopyProof> copies, Optional<DrainProof> drain, Optional<List<GroupReport>> groups) {
-        public static final Moves UNKNOWN = new Moves(false, List.of(), Optional.empty(), Optional.empty());
-
+    public record Moves(List<CopyProof> copies, Optional<DrainProof> drain, List<GroupReport> groups) {
         public Moves {
             copies = List.copyOf(copies);
+            groups = List.copyOf(groups);
         }
 
         /** The amounts change with every write; decisions depend only on whether they are 0. */
         private Moves withoutLoad() {
             return new Moves(
-                    supported,
                     copies,
                     drain.map(held -> new DrainProof(
                             held.storeId(),

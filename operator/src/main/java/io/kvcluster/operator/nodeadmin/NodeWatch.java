@@ -204,7 +204,7 @@ final class NodeWatch {
             ended(false);
         }
 
-        /** @param tlsFailed whether the node may lack TLS support */
+        /** @param tlsFailed whether the node may have started without the security volume */
         private void ended(boolean tlsFailed) {
             loop.execute(() -> {
                 if (stream == this) {

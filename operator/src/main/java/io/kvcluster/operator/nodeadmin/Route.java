@@ -18,7 +18,7 @@ public record Route(Optional<OperatorTls> tls, Plaintext plaintext) {
     /** The calls that use plaintext. */
     public enum Plaintext {
         NEVER,
-        /** Only the status stream, after a failed TLS handshake, and only while the node reports that it has no TLS. */
+        /** Only the status stream of a pod without the security volume, and only while the node reports that it has no TLS. */
         STATUS,
         ALWAYS
     }

@@ -10,7 +10,7 @@ import io.kvcluster.proto.security.SecurityStatus;
 public record SecurityReport(SecurityStatus status, boolean overTls) {
     public static final SecurityReport NONE = new SecurityReport(SecurityStatus.getDefaultInstance(), false);
 
-    /** Returns false if the pod has no security volume, or its release ignores the volume. */
+    /** Returns false if the pod has no security volume. */
     public boolean supportsTls() {
         return overTls || status.getRevision() != 0;
     }

@@ -57,7 +57,7 @@ public record ReplicaStates(Observation observation, Ring ring) {
                 .map(Map.Entry::getKey);
     }
 
-    /** Empty if the member is unreachable, or runs a release that does not report partition health. */
+    /** Empty if the member is unreachable or has no ring. */
     public Optional<PartitionHealth> health(Member member) {
         return observation.report(member).flatMap(NodeReport::health);
     }

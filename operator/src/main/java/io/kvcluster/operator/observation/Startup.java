@@ -36,10 +36,10 @@ public final class Startup {
     /** A normal start, restart or scale-up passes through these waits. */
     private static final Set<Check> TRANSIENT = Set.of(
             Check.MEMBER_HELD,
-            Check.MOVES_NOT_FOLLOWED,
             Check.NO_PLACEMENT,
             Check.POD_NOT_DRAINED,
             Check.QUORUM_RULE,
+            Check.RELEASE_UNKNOWN,
             Check.RING_NOT_ACKNOWLEDGED,
             Check.RING_OF_EARLIER_CLUSTER,
             Check.RING_UNKNOWN,

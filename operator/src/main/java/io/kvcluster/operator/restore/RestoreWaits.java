@@ -61,7 +61,7 @@ public final class RestoreWaits {
                 Check.RESTORE_STALLED,
                 "Pod/" + pod,
                 pod + " did not accept the restore request: " + why,
-                "make sure that the operator can reach the pod, and that spec.image is a release that supports backups");
+                "make sure that the operator can reach the pod");
     }
 
     /** <b>Must</b>: the conflict policy equals the source's, because merging under another policy could discard siblings. */

@@ -113,20 +113,10 @@ final class Findings {
                     "traffic between nodes is not encrypted or authenticated, because the cluster has no certificates yet");
             return;
         }
-        List<PodView> lacking =
-                situation.pods().views().stream().filter(situation::lacksTls).toList();
-        List<String> oldImage =
-                lacking.stream().filter(Pods::mounts).map(PodView::name).toList();
-        List<String> unmounted = lacking.stream()
+        List<String> unmounted = situation.pods().views().stream()
                 .filter(pod -> !Pods.mounts(pod))
                 .map(PodView::name)
                 .toList();
-        if (!oldImage.isEmpty()) {
-            add(
-                    "ImageWithoutTls",
-                    "traffic between nodes is not protected, because the image of " + names(oldImage)
-                            + " does not support TLS; update spec.image");
-        }
         if (!unmounted.isEmpty()) {
             add(
                     "RestartPending",
@@ -135,8 +125,6 @@ final class Findings {
                             + (situation.policy().needsVolume()
                                     ? "; the operator restarts them one at a time"
                                     : "; set spec.security.peerTls to Required to restart them now"));
-        }
-        if (!lacking.isEmpty()) {
             return;
         }
         PeerTlsStage stage = situation.stage();
@@ -152,10 +140,7 @@ final class Findings {
                 status -> status.getPeerTls() == PeerTlsStage.STRICT,
                 Set.of("Secured", "ClientAuthDisabled", "ClientAuthPermissive", "ClientAuthPending"));
         if (unconfirmed.isPresent()) {
-            add(
-                    "PeerTlsPending",
-                    "waiting for " + unconfirmed.get()
-                            + " to report the stage Strict over TLS; a pod that runs but never does may have an image without TLS support");
+            add("PeerTlsPending", "waiting for " + unconfirmed.get() + " to report the stage Strict over TLS");
         }
     }
 
@@ -187,7 +172,7 @@ final class Findings {
     }
 
     /** Names the pods that have not confirmed a setting. Once all have, a pod that restarts or is added does not count,
-     * because it starts with the published volume, unless it appears to run an image without TLS.
+     * because it starts with the published volume.
      *
      * @param confirmedReasons the reasons of the condition which imply that all pods have confirmed the setting
      */
@@ -203,17 +188,13 @@ final class Findings {
                         .isPresent());
         if (confirmed) {
             pods.retainAll(situation.pods().views().stream()
-                    .filter(pod -> Pods.lastReport(pod).isPresent() || mayLackTls(pod))
+                    .filter(pod -> Pods.lastReport(pod).isPresent())
                     .map(PodView::name)
                     .toList());
         } else if (situation.pods().expected().isEmpty()) {
             return Optional.of("the pods");
         }
         return pods.isEmpty() ? Optional.empty() : Optional.of(names(pods));
-    }
-
-    private boolean mayLackTls(PodView pod) {
-        return pod.isReady() && !pod.isTerminating() && !pod.isLivenessUnknown() && !situation.hasTlsImage(pod);
     }
 
     private void add(String reason, String message) {

@@ -36,9 +36,6 @@ final class LinkTrust {
         if (reports.isEmpty()) {
             return Optional.of("no node reports a handshake with the linked cluster (see the condition Linked)");
         }
-        if (reports.contains(List.of())) {
-            return Optional.of("one of the linked clusters runs an earlier release, which does not report trusted CAs");
-        }
         // A link that trusts none of this cluster's CAs uses plaintext or a user-provided certificate.
         List<String> ownCas = ca.trust().stream().map(Certificates::fingerprint).toList();
         return reports.stream().allMatch(trusted -> trusted.contains(newCa) || Collections.disjoint(trusted, ownCas))

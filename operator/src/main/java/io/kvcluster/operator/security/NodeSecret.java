@@ -1,6 +1,5 @@
 package io.kvcluster.operator.security;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.security.SecuritySettings;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
  * create a revision.
  *
  * @param policy a copy of the record on the StatefulSets, which are absent while they are recreated
- * @param tlsImages the names and IDs of the images that have responded over TLS, oldest first
  * @param renewedFor the resourceVersion of the KvCluster whose renewal request was last fulfilled
  * @param serverName the name in the user-provided certificate; empty without one
  * @param serverCas the ca.crt of the user-provided certificate; may be empty
@@ -28,12 +26,10 @@ import java.util.stream.Stream;
 record NodeSecret(
         SecurityVolume volume,
         Map<String, String> policy,
-        List<String> tlsImages,
         String renewedFor,
         String serverName,
         List<X509Certificate> serverCas,
         ServerChange change) {
-    private static final String TLS_IMAGES = "kvcluster.io/tls-images";
     private static final String RENEWED_FOR = "kvcluster.io/renewed-for";
     private static final String SERVER_NAME = "kvcluster.io/server-name";
     private static final String SERVER_CAS = "kvcluster.io/server-ca";
@@ -43,7 +39,6 @@ record NodeSecret(
         return new NodeSecret(
                 SecurityVolume.parse(item.data()),
                 Map.copyOf(Maps.filterKeys(notes, SecuritySetup.MODES::contains)),
-                Splitter.on(' ').omitEmptyStrings().splitToList(notes.getOrDefault(TLS_IMAGES, "")),
                 notes.getOrDefault(RENEWED_FOR, ""),
                 notes.getOrDefault(SERVER_NAME, ""),
                 certificates(notes, SERVER_CAS),
@@ -56,7 +51,6 @@ record NodeSecret(
 
     Map<String, String> annotations() {
         Map<String, String> notes = new TreeMap<>(policy);
-        notes.put(TLS_IMAGES, String.join(" ", tlsImages));
         notes.put(RENEWED_FOR, renewedFor);
         notes.put(SERVER_NAME, serverName);
         notes.put(SERVER_CAS, Pem.write(serverCas));

@@ -1,8 +1,5 @@
 package io.kvcluster.operator.security;
 
-import com.google.common.base.Strings;
-import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -97,21 +94,5 @@ record Pods(List<StatefulSet> statefulSets, List<PersistentVolumeClaim> claims, 
 
     static Optional<SecurityReport> lastReport(PodView pod) {
         return pod.state().flatMap(WatchState::report).map(NodeReport::security);
-    }
-
-    /** Returns the name of the node's image, followed by its ID once the kubelet has reported one. */
-    static List<String> image(PodView view) {
-        Pod pod = view.pod();
-        return Stream.concat(
-                        Stream.ofNullable(pod.getSpec())
-                                .flatMap(spec -> spec.getContainers().stream())
-                                .filter(container -> Names.CONTAINER.equals(container.getName()))
-                                .map(Container::getImage),
-                        Stream.ofNullable(pod.getStatus())
-                                .flatMap(status -> status.getContainerStatuses().stream())
-                                .filter(container -> Names.CONTAINER.equals(container.getName()))
-                                .map(ContainerStatus::getImageID))
-                .filter(text -> !Strings.isNullOrEmpty(text))
-                .toList();
     }
 }

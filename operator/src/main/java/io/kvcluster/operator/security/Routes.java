@@ -49,19 +49,14 @@ final class Routes {
                                 plaintext(situation, pod, accept, tls.isPresent()))));
     }
 
-    /**
-     * <b>Must</b>: a TLS failure leads to no plaintext call, except the status request to an image that has never
-     * responded over TLS. Otherwise causing a failure would disable TLS.
-     */
+    /** <b>Must</b>: a TLS failure leads to no plaintext call. Otherwise causing a failure would disable TLS. */
     private static Route.Plaintext plaintext(Situation situation, PodView pod, boolean accept, boolean hasCertificate) {
-        Security.PeerTls policy = situation.policy().peerTls();
-        if (accept && (situation.lacksTls(pod) || policy == Security.PeerTls.DISABLED || !hasCertificate)) {
+        if (accept
+                && (!Pods.mounts(pod)
+                        || situation.policy().peerTls() == Security.PeerTls.DISABLED
+                        || !hasCertificate)) {
             return Route.Plaintext.ALWAYS;
         }
-        // Without the Secret, the images that have responded over TLS are unknown.
-        boolean mayLackTls = situation.lastNode().isPresent()
-                && !situation.hasTlsImage(pod)
-                && (accept || policy != Security.PeerTls.REQUIRED);
-        return !Pods.mounts(pod) || mayLackTls ? Route.Plaintext.STATUS : Route.Plaintext.NEVER;
+        return Pods.mounts(pod) ? Route.Plaintext.NEVER : Route.Plaintext.STATUS;
     }
 }

@@ -15,14 +15,10 @@ import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.PeerTlsStage;
 import io.kvcluster.security.Credentials;
 import java.time.Instant;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * The input of all decisions in this package.
@@ -50,8 +46,6 @@ record Situation(
         Optional<String> request,
         SecurityDefaults defaults,
         Instant now) {
-    private static final int MAX_TLS_IMAGES = 32;
-
     static Optional<String> renewalRequest(KvCluster cluster) {
         return Optional.ofNullable(cluster.getMetadata().getAnnotations())
                 .map(annotations -> annotations.get(Security.RENEW_ANNOTATION));
@@ -135,36 +129,7 @@ record Situation(
 
     /** Returns the pods that a change of certificates must wait for. Those without TLS use no certificates. */
     SortedSet<String> outdatedPods() {
-        return pods.except(pod -> lacksTls(pod) || isUpdated(pod));
-    }
-
-    /** Returns whether the pod has no volume, or runs an image that ignores it. */
-    boolean lacksTls(PodView pod) {
-        return !Pods.mounts(pod)
-                || (Pods.lastReport(pod).filter(report -> !report.supportsTls()).isPresent() && !hasTlsImage(pod));
-    }
-
-    /** Returns whether the pod's image has ever responded over TLS. An image's ID decides, because a tag can be moved. */
-    boolean hasTlsImage(PodView pod) {
-        List<String> image = Pods.image(pod);
-        return !image.isEmpty() && tlsImages().contains(image.getLast());
-    }
-
-    List<String> tlsImages() {
-        Set<String> running = pods.views().stream()
-                .filter(pod ->
-                        Pods.lastReport(pod).filter(SecurityReport::overTls).isPresent())
-                .flatMap(pod -> Pods.image(pod).stream())
-                .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> known =
-                new LinkedHashSet<>(lastNode.map(NodeSecret::tlsImages).orElse(List.of()));
-        known.addAll(running);
-        known.stream()
-                .filter(image -> !running.contains(image))
-                .limit(Math.max(0, known.size() - MAX_TLS_IMAGES))
-                .toList()
-                .forEach(known::remove);
-        return List.copyOf(known);
+        return pods.except(pod -> !Pods.mounts(pod) || isUpdated(pod));
     }
 
     @Override

@@ -40,7 +40,7 @@ record Stages(PeerTlsStage toPublish, PeerTlsStage toRecord) {
                     recorded != PeerTlsStage.STRICT && situation.outdatedPods().isEmpty();
             return new Stages(noneIsStrict ? PeerTlsStage.ACCEPT : current, current);
         }
-        if (target.compareTo(current) > 0 && mayAdvance(situation)) {
+        if (target.compareTo(current) > 0 && awaited(situation).isEmpty()) {
             PeerTlsStage next = current == PeerTlsStage.ACCEPT ? PeerTlsStage.CONNECT : PeerTlsStage.STRICT;
             return new Stages(recorded.compareTo(next) >= 0 ? next : current, next);
         }
@@ -69,20 +69,11 @@ record Stages(PeerTlsStage toPublish, PeerTlsStage toRecord) {
                         .isPresent());
     }
 
-    /** Auto does not advance a stopped cluster, whose image may lack TLS. */
-    private static boolean mayAdvance(Situation situation) {
-        return awaited(situation).isEmpty()
-                && (situation.policy().peerTls() == Security.PeerTls.REQUIRED
-                        || !situation.pods().expected().isEmpty());
-    }
-
     private static PeerTlsStage target(Situation situation) {
         return switch (situation.policy().peerTls()) {
             case DISABLED -> PeerTlsStage.ACCEPT;
             case AUTO ->
-                situation.pods().views().stream().anyMatch(situation::lacksTls)
-                        ? PeerTlsStage.ACCEPT
-                        : PeerTlsStage.STRICT;
+                situation.pods().views().stream().allMatch(Pods::mounts) ? PeerTlsStage.STRICT : PeerTlsStage.ACCEPT;
             case REQUIRED -> PeerTlsStage.STRICT;
         };
     }

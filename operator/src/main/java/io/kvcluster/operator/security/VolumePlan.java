@@ -99,7 +99,6 @@ final class VolumePlan {
         return new NodeSecret(
                 withRevision(volume),
                 situation.policy().annotations(),
-                situation.tlsImages(),
                 renewed && situation.isRequested(Security.RENEW_NODE)
                         ? version(situation)
                         : last.map(NodeSecret::renewedFor).orElse(""),
@@ -245,7 +244,7 @@ final class VolumePlan {
                     "PeerTlsChanged",
                     "peer TLS moves from the stage "
                             + EnumText.of(old.settings().getPeerTls()) + " to " + stage
-                            + (unrequested ? ", because a pod does not support TLS" : "")));
+                            + (unrequested ? ", because a pod lacks the security volume" : "")));
         }
         if (old.settings().getClientAuth() != settings.getClientAuth()) {
             events.add(SecurityEvent.normal(

@@ -46,7 +46,7 @@ final class VolumeRefresh {
                 if (revision > 1
                         && pod.address().isPresent()
                         && !pod.isTerminating()
-                        && !situation.lacksTls(pod)
+                        && Pods.mounts(pod)
                         && !situation.isUpdated(pod)) {
                     store.annotatePod(situation.key().namespace(), pod.name(), ANNOTATION, revision + "." + attempts);
                 }

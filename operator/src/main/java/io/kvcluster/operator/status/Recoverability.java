@@ -156,7 +156,7 @@ final class Recoverability {
             return unmet(
                     SNAPSHOT_PENDING,
                     count + " have no recovery point, and " + idle.get().getName() + " does not archive yet",
-                    "wait for the rolling restart; if none is in progress, set spec.image to a release that supports backups");
+                    "wait for the rolling restart");
         }
         if (anyIn(reports, ArchiveStatus::getSnapshotPendingList, lacking)
                 || (starting && !anyIn(reports, ArchiveStatus::getBehindList, lacking))) {

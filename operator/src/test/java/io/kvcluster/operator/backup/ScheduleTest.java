@@ -56,7 +56,7 @@ class ScheduleTest {
         fixture.run(1);
         assertThat(fixture.store.backups).containsOnlyKeys("demo-20260302-0200", "demo-20260303-0200");
         KvBackup backup = fixture.store.backups.get("demo-20260302-0200");
-        assertThat(backup.getSpec().keepFor()).isEqualTo("240h");
+        assertThat(backup.getSpec().keepFor()).isEqualTo("10d");
         assertThat(backup.getMetadata().getOwnerReferences()).isEmpty();
         assertThat(fixture.summary().lastBackup()).isEqualTo("demo-20260303-0200");
     }

@@ -41,6 +41,7 @@ import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.RingJson;
 import io.kvcluster.ring.change.CopyProof;
+import io.kvcluster.ring.change.GroupReport;
 import io.kvcluster.ring.change.RingChange;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -92,6 +93,10 @@ final class ClusterSimulator {
     final FakeKubernetes world;
     final List<String> executedSteps = new ArrayList<>();
     final List<String> startedPods = new ArrayList<>();
+
+    /** The image with which each pod last started. */
+    final Map<String, String> images = new HashMap<>();
+
     final SimulatedImport imports = new SimulatedImport();
     final SimulatedLink link = new SimulatedLink();
     private final Map<String, Store> stores = new TreeMap<>();
@@ -662,6 +667,7 @@ final class ClusterSimulator {
         world.podAnnotations(pod, made.getMetadata().getAnnotations());
         imports.nodeRestarted(pod);
         startedPods.add(pod);
+        images.put(pod, made.getSpec().getContainers().getFirst().getImage());
         if (cannotStart(made) || lacksClaim(made)) {
             stuck.add(pod);
         }
@@ -784,11 +790,13 @@ final class ClusterSimulator {
                         ? Phase.SERVING
                         : Phase.WAITING_FOR_RING;
                 told.copies = copies(ring, store);
+                told.groups = ring.moving().stream()
+                        .map(partition -> new GroupReport(partition, ring.changedEpoch(partition), false))
+                        .toList();
                 told.link = link.report(ring, store.id);
                 told.restore = imports.report(pod).filter(_ -> ring.isLoading());
                 told.holds(ring.partitionsOf(store.id).size(), store.holds.size());
             }
-            told.supportsMoves = true;
             stores.keySet().forEach(peer -> told.peers.put(peer, heard.contains(peer)));
             reportModifier.accept(pod, told);
         });

@@ -10,7 +10,6 @@ import static io.kvcluster.operator.cluster.LinkFixture.secondary;
 import static io.kvcluster.operator.cluster.LinkFixture.spec;
 import static io.kvcluster.operator.cluster.LinkFixture.state;
 import static io.kvcluster.operator.cluster.LinkFixture.unlink;
-import static io.kvcluster.operator.cluster.LinkFixture.withRaft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -69,8 +68,7 @@ class HeldSettingsTest {
 
     @Test
     void aMultiWriterLinkIsCreatedOnlyAfterEveryPodSyncsItsWrites() {
-        ClusterSimulator cluster =
-                withRaft(ClusterSimulator.justApplied(spec(FORBIDDEN))).run();
+        ClusterSimulator cluster = ClusterSimulator.justApplied(spec(FORBIDDEN)).run();
         cluster.startedPods.clear();
         cluster.applySpec(primary("", CARTS)).reconcileTimes(1);
 

@@ -64,25 +64,19 @@ class LinkDrainTest {
         assertThat(cluster.run().ring().link().exists()).isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anEarlierReleaseInEitherClusterGetsNoRequestAndLosesNothing(boolean inPrimary) {
+    @Test
+    void aPrimaryOfThePreviousReleaseGetsNoRequestAndLosesNothing() {
         ClusterSimulator cluster = linkedSecondary("", "");
-        if (inPrimary) {
-            cluster.link.remote = null;
-        }
-        cluster.modifyReports((pod, report) -> report.supportsDrainRequests = inPrimary || !pod.equals("demo-1"));
+        cluster.link.remote = null;
+        cluster.modifyReports((_, _) -> {});
         long epoch = cluster.ring().epoch();
-        unlink(cluster, "");
 
+        unlink(cluster, "");
         assertThat(cluster.ring().epoch()).isEqualTo(epoch);
-        assertThat(cluster.waitMessages())
-                .contains((inPrimary ? "the primary" : "demo-1") + " runs a release without drain requests");
+        assertThat(cluster.waitMessages()).contains("the primary runs a release without drain requests");
 
         cluster.link.setRemoteRing(1, 0);
-
-        assertThat(cluster.modifyReports((_, _) -> {}).run().ring().link().exists())
-                .isFalse();
+        assertThat(cluster.run().ring().link().exists()).isFalse();
     }
 
     @Test

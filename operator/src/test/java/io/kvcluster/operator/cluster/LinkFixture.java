@@ -3,9 +3,7 @@ package io.kvcluster.operator.cluster;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.crd.Link;
 import io.kvcluster.operator.observation.Confirmation;
-import io.kvcluster.ring.change.GroupReport;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /** Specs, linked clusters and status queries for the tests of links. Fields are given in YAML flow style. */
 final class LinkFixture {
@@ -26,18 +24,11 @@ final class LinkFixture {
     }
 
     static ClusterSimulator linkedPrimary(String fields, String linkFields) {
-        return copied(withRaft(ClusterSimulator.settled(spec(fields))).applySpec(primary(fields, linkFields)));
+        return copied(ClusterSimulator.settled(spec(fields)).applySpec(primary(fields, linkFields)));
     }
 
     static ClusterSimulator linkedSecondary(String fields, String linkFields) {
-        return copied(withRaft(ClusterSimulator.justApplied(secondary(fields, linkFields))));
-    }
-
-    /** Without Raft support, the operator would hold Strong and SingleLeader for another reason. */
-    static ClusterSimulator withRaft(ClusterSimulator cluster) {
-        return cluster.modifyReports((_, report) -> report.groups = Optional.of(IntStream.range(0, 8)
-                .mapToObj(partition -> new GroupReport(partition, report.epoch, false))
-                .toList()));
+        return copied(ClusterSimulator.justApplied(secondary(fields, linkFields)));
     }
 
     private static ClusterSimulator copied(ClusterSimulator cluster) {

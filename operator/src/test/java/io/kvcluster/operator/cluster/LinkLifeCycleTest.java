@@ -17,9 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvcluster.crd.Blocker;
 import io.kvcluster.crd.Link;
 import io.kvcluster.crd.LinkState;
-import io.kvcluster.operator.link.LinkSupport;
 import io.kvcluster.operator.nodeadmin.NodeReport;
-import io.kvcluster.operator.nodeadmin.NodeReport.Phase;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
@@ -102,59 +100,6 @@ class LinkLifeCycleTest {
 
         assertThat(cluster.makeReachable("demo-2").run().ring().link().isBound())
                 .isTrue();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"readOnly: true", "link: {role: Primary, address: 'other:50051'}"})
-    void noRingUsesTheNewFieldsWhileAMemberRunsAnEarlierRelease(String setting) {
-        ClusterSimulator cluster = ClusterSimulator.settled(spec(""))
-                .modifyReports((pod, report) -> report.supportsLinks = !pod.equals("demo-1"))
-                .applySpec(spec(setting))
-                .run();
-
-        assertThat(cluster.written()).hasSize(1);
-        assertThat(state(cluster, "Ready")).isEqualTo("False LinkNotSupported");
-        assertThat(cluster.waitMessages()).contains("demo-1 has not reported support");
-
-        assertThat(LinkSupport.isRequiredBy(
-                        cluster.modifyReports((_, _) -> {}).run().ring()))
-                .isTrue();
-    }
-
-    @Test
-    void aSecondaryOfAnEarlierReleaseGetsNoRing() {
-        ClusterSimulator cluster = ClusterSimulator.justApplied(secondary("", ""))
-                .modifyReports((_, report) -> report.supportsLinks = false)
-                .run();
-
-        assertThat(cluster.written()).isEmpty();
-        assertThat(cluster.waits()).containsExactly("LinkNotSupported spec.link");
-    }
-
-    @Test
-    void aPodOfAnEarlierReleaseDoesNotJoinALinkedCluster() {
-        ClusterSimulator cluster = linkedPrimary("", "")
-                .modifyReports((pod, report) -> report.supportsLinks = !pod.equals("demo-3"))
-                .applySpec(primary("replicas: 4", ""))
-                .run();
-
-        assertThat(cluster.ring().members()).hasSize(3);
-        assertThat(cluster.waits()).contains("LinkNotSupported Pod/demo-3");
-    }
-
-    @Test
-    void aDowngradeStopsAtTheFirstPod() {
-        ClusterSimulator cluster = linkedPrimary("", "");
-        cluster.modifyReports((pod, report) -> {
-            if (cluster.startedPods.contains(pod)) {
-                report.supportsLinks = false;
-                report.phase = Phase.WAITING_FOR_RING;
-            }
-        });
-        cluster.applySpec(primary("image: old", "")).run();
-
-        assertThat(cluster.startedPods).hasSize(1);
-        assertThat(cluster.waits()).contains("ChangeHeld spec.image");
     }
 
     @Test

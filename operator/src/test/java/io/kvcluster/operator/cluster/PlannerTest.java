@@ -20,7 +20,7 @@ import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.PodSettings;
-import io.kvcluster.ring.PeerProtocol;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange.NewMember;
 import java.util.List;
@@ -278,30 +278,23 @@ class PlannerTest {
                         List.of("Updated PodDisruptionBudget/demo", "Updated StatefulSet/demo"),
                         "WaitingForMembers"),
                 row(
-                        "fewer replicas: the ring first, by members that follow moves",
-                        () -> allSupportMoves(FakeKubernetes.settled("{replicas: 4}")
-                                .withSpec("{replicas: 3}")
-                                .rememberSpec()),
-                        List.of("AdvanceRing 2")),
-                row(
-                        "fewer replicas, and members that know no moves: no ring, no pod is removed",
+                        "fewer replicas: the ring first",
                         () -> FakeKubernetes.settled("{replicas: 4}")
                                 .withSpec("{replicas: 3}")
                                 .rememberSpec(),
-                        List.of(),
-                        "MovesNotFollowed Pod/demo-0"),
+                        List.of("AdvanceRing 2")),
                 row(
                         "another factor: the ring; the budget follows it, not the spec",
-                        () -> allSupportMoves(FakeKubernetes.settled(
+                        () -> FakeKubernetes.settled(
                                         "{replicas: 5, replicationFactor: 3, quorums: {read: 2, write: 2}}")
                                 .withSpec("{replicas: 5, replicationFactor: 5, quorums: {read: 2, write: 2}}")
-                                .rememberSpec()),
+                                .rememberSpec(),
                         List.of("AdvanceRing 2 defaultConsistency quorum -> eventual")),
                 row(
                         "other quorums: the ring",
-                        () -> allSupportMoves(FakeKubernetes.settled(SPEC)
+                        () -> FakeKubernetes.settled(SPEC)
                                 .withSpec("{replicas: 3, quorums: {read: 1, write: 3}}")
-                                .rememberSpec()),
+                                .rememberSpec(),
                         List.of("AdvanceRing 2 defaultConsistency quorum -> eventual")),
                 row(
                         "another default level and another conflict policy make the next ring, and no pod restarts",
@@ -342,11 +335,11 @@ class PlannerTest {
                         "WaitingForMajority"),
                 row(
                         "other defaults and another factor: the first first",
-                        () -> allSupportMoves(FakeKubernetes.settled(
+                        () -> FakeKubernetes.settled(
                                         "{replicas: 3, replicationFactor: 3, quorums: {read: 2, write: 2}}")
                                 .withSpec(
                                         "{replicas: 3, replicationFactor: 2, quorums: {read: 2, write: 2}, defaultConsistency: All}")
-                                .rememberSpec()),
+                                .rememberSpec(),
                         List.of("AdvanceRing 2 defaultConsistency quorum -> all")),
                 row(
                         "a zone that gets no member is held",
@@ -494,20 +487,19 @@ class PlannerTest {
         assertThat(((Step.PushRing) plan.steps().getFirst()).publication().protocols())
                 .isEqualTo(Map.of(
                         FakeKubernetes.storeId("demo-0"),
-                        PeerProtocol.LINK_LOSSES,
+                        ProtocolLevel.NEWEST.version(),
                         FakeKubernetes.storeId("demo-1"),
-                        PeerProtocol.LINK_LOSSES));
+                        ProtocolLevel.NEWEST.version()));
     }
 
     @Test
     void pushesTheRingAgainWhenAMemberReportsAnotherProtocol() {
         Plan plan = new Planner(PodSettings.of(IMAGE))
                 .plan(FakeKubernetes.settled(SPEC)
-                        .edit("demo-2", report -> report.protocol = PeerProtocol.REDIS)
+                        .edit("demo-2", report -> report.protocol = 19)
                         .observe());
         assertThat(plan.steps()).first().isInstanceOfSatisfying(Step.PushRing.class, push -> {
-            assertThat(push.publication().protocols())
-                    .containsEntry(FakeKubernetes.storeId("demo-2"), PeerProtocol.REDIS);
+            assertThat(push.publication().protocols()).containsEntry(FakeKubernetes.storeId("demo-2"), 19);
             assertThat(push.targets()).hasSize(3);
         });
     }
@@ -541,11 +533,6 @@ class PlannerTest {
 
     private static FakeKubernetes allUseRing(FakeKubernetes world, Ring ring) {
         world.expectedPods().forEach(pod -> world.usesRing(pod, ring));
-        return world;
-    }
-
-    private static FakeKubernetes allSupportMoves(FakeKubernetes world) {
-        world.observe().pods().keySet().forEach(pod -> world.edit(pod, told -> told.supportsMoves = true));
         return world;
     }
 

@@ -2,7 +2,6 @@ package io.kvcluster.operator.cluster;
 
 import static io.kvcluster.operator.cluster.LinkFixture.primary;
 import static io.kvcluster.operator.cluster.LinkFixture.spec;
-import static io.kvcluster.operator.cluster.LinkFixture.withRaft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.operator.nodeadmin.NodeReport.SiblingCount;
@@ -103,7 +102,11 @@ class PolicyChangeTest {
 
     @Test
     void membersOfAnEarlierReleaseGetNoCheckAndNeedTheConfirmation() {
-        ClusterSimulator cluster = started(SIBLINGS).applySpec(spec("")).run();
+        ClusterSimulator cluster = ClusterSimulator.justApplied(spec(SIBLINGS))
+                .modifyReports((_, report) -> report.protocol = 17)
+                .run()
+                .applySpec(spec(""))
+                .run();
 
         assertThat(cluster.written()).hasSize(1);
         assertThat(isApplied(acceptLoss(cluster).ring())).isTrue();
@@ -124,7 +127,7 @@ class PolicyChangeTest {
                         "ChangeHeld spec.resp");
         assertThat(cluster.startedPods).isEmpty();
 
-        acceptLoss(withRaft(cluster));
+        acceptLoss(cluster);
 
         assertThat(cluster.ring().defaults().getConsistency()).isEqualTo("strong");
         assertThat(cluster.ring().link().exists()).isTrue();

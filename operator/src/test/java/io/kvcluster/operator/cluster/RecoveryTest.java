@@ -2,7 +2,6 @@ package io.kvcluster.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.kvcluster.crd.Blocker;
 import io.kvcluster.operator.nodeadmin.NodeReport.LeaderState;
 import io.kvcluster.operator.nodeadmin.NodeReport.Load;
@@ -10,7 +9,6 @@ import io.kvcluster.operator.nodeadmin.NodeReport.PartitionHealth;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.ReportBuilder;
 import io.kvcluster.operator.resources.Labels;
-import io.kvcluster.operator.resources.Names;
 import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.ring.Member;
 import java.util.List;
@@ -194,16 +192,6 @@ class RecoveryTest {
     }
 
     @Test
-    void survivorsOnAnOlderReleaseBlockRecovery() {
-        ClusterSimulator stage =
-                ClusterSimulator.settled(THREE).losePvc("demo-1").losePvc("demo-2");
-
-        assertThat(blocker(confirm(stage, "1"), "RecoveryHeld").remedy()).contains("spec.image");
-        assertThat(stage.ring().epoch()).isEqualTo(1);
-        assertRebuilt(stage.modifyReports(reporting((_, _) -> {})).run(), 2);
-    }
-
-    @Test
     void aGroupThatLostEntriesIsRecoveredWithoutExcludingAMember() {
         ClusterSimulator stage = ClusterSimulator.settled(THREE).modifyReports(reporting((pod, told) -> {
             Set<Integer> stuck = told.epoch == 1 ? Set.of(3, 4, 9) : Set.of();
@@ -264,32 +252,6 @@ class RecoveryTest {
         ClusterSimulator stage = down(settledOnCurrentRelease(spec.formatted(3)), "demo-2");
 
         assertThat(stage.applySpec(spec.formatted(2)).run().ring().write(0)).isEqualTo(2);
-    }
-
-    @Test
-    void unreachablePodSupportsMovesOnlyIfItsImageIsKnownTo() {
-        String spec = "{replicas: 3, partitions: 16, quorums: {read: %d, write: %d}}";
-        ClusterSimulator stage = down(settledOnCurrentRelease(spec.formatted(2, 3)), "demo-2");
-        image(stage, "demo-0", "node:2");
-        image(stage, "demo-2", "node:1");
-        assertThat(stage.applySpec(spec.formatted(2, 2)).run().waits()).contains("MovesNotFollowed Pod/demo-2");
-
-        image(stage, "demo-2", "node:2");
-
-        assertThat(stage.run().ring().write(0)).isEqualTo(2);
-    }
-
-    private static void image(ClusterSimulator stage, String pod, String image) {
-        stage.world.pod(
-                pod,
-                old -> new PodBuilder(old)
-                        .withNewSpec()
-                        .addNewContainer()
-                        .withName(Names.CONTAINER)
-                        .withImage(image)
-                        .endContainer()
-                        .endSpec()
-                        .build());
     }
 
     /** The pod was recreated and cannot start, so the operator has no report from its store. */

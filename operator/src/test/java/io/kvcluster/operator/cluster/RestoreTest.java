@@ -73,8 +73,7 @@ class RestoreTest {
 
     @Test
     void singleLeaderModeStartsOnlyAfterLoading() {
-        ClusterSimulator cluster = ClusterSimulator.justApplied(spec(S3, "mode: SingleLeader"))
-                .modifyReports((_, report) -> report.groups = Optional.of(List.of()));
+        ClusterSimulator cluster = ClusterSimulator.justApplied(spec(S3, "mode: SingleLeader"));
         cluster.runUntil(RestoreTest::isImporting);
         assertThat(cluster.status().operation()).isNull();
         assertThat(cluster.waits()).containsExactly("Restoring spec.bootstrap.restore");

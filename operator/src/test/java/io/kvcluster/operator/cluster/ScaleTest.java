@@ -331,26 +331,6 @@ class ScaleTest {
     }
 
     @Test
-    void noPartitionMovesUntilAllMembersSupportMoves() {
-        ClusterSimulator stage = ClusterSimulator.settled(THREE)
-                .modifyReports((pod, told) -> told.supportsMoves = !pod.equals("demo-1"));
-        stage.applySpec(SIX).run();
-        assertThat(stage.ring().epoch()).isEqualTo(1);
-        assertThat(stage.waits()).containsExactly("MovesNotFollowed Pod/demo-1");
-        assertSettled(stage.modifyReports((_, _) -> {}).run(), 6, 3);
-    }
-
-    @Test
-    void podWithoutMoveSupportDoesNotJoin() {
-        ClusterSimulator stage = ClusterSimulator.settled(THREE)
-                .modifyReports((pod, told) -> told.supportsMoves = !pod.equals("demo-4"));
-        stage.applySpec(SIX).run();
-        assertThat(stage.ring().members()).hasSize(5);
-        assertThat(stage.waits()).containsExactly("MovesNotFollowed Pod/demo-4");
-        assertThat(stage.status().operation().type()).isEqualTo("ScaleUp");
-    }
-
-    @Test
     void podWithoutFreeSpaceDoesNotJoin() {
         ClusterSimulator stage = ClusterSimulator.settled(THREE)
                 .modifyReports((pod, told) ->

@@ -181,19 +181,16 @@ class GrpcNodeAdminTest {
         assertThat(report.load().logBytes()).isEqualTo(99);
         assertThat(report.moves())
                 .isEqualTo(new NodeReport.Moves(
-                        true,
                         List.of(new CopyProof(5, 6, true, List.of("bb"), List.of("bb", "cc"))),
                         Optional.of(new DrainProof("00000000000000aa", 3, 7, 1, 2, 3)),
-                        Optional.of(List.of(new GroupReport(5, 7, true)))));
+                        List.of(new GroupReport(5, 7, true))));
     }
 
     @Test
     void absentMoveStatusIsUnknown() {
         node.sendStatus(report(1));
         awaitLiveness(Liveness.UP);
-        assertThat(state().report().orElseThrow().moves()).isEqualTo(NodeReport.Moves.UNKNOWN);
-        assertThat(NodeReport.Moves.UNKNOWN.supported()).isFalse();
-        assertThat(NodeReport.Moves.UNKNOWN.drain()).isEmpty();
+        assertThat(state().report().orElseThrow().moves().drain()).isEmpty();
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.link.LinkStatus;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,16 +18,6 @@ class LinkReportTest {
     @CsvSource({"4999, 0", "5000, 5", "29999, 10", "60000, 60", "3599999, 1800", "10799999, 7200"})
     void roundsTheLagDown(long millis, long seconds) {
         assertThat(LinkReport.roundedSeconds(millis)).isEqualTo(seconds);
-    }
-
-    @Test
-    void supportFollowsThePeerProtocol() {
-        assertThat(List.of(PeerProtocol.LINKS - 1, PeerProtocol.LINKS))
-                .map(protocol -> AdminMessages.report(
-                                NodeStatus.newBuilder().setProtocolMax(protocol).build(), false)
-                        .link()
-                        .supported())
-                .containsExactly(false, true);
     }
 
     @Test

@@ -34,6 +34,7 @@ import io.kvcluster.operator.resources.RingConfigMap;
 import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.RingJson;
@@ -580,7 +581,8 @@ public final class FakeKubernetes implements ResourceReader {
                                 .setConflictResolution("LastWriterWins")
                                 .setDurability("Fsync")
                                 .build(),
-                        spec.ledByOne())))
+                        spec.ledByOne(),
+                        ProtocolLevel.NEWEST)))
                 .ring();
     }
 

@@ -12,7 +12,7 @@ import io.kvcluster.operator.nodeadmin.SecurityReport;
 import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.proto.backup.RestoreStatus;
 import io.kvcluster.proto.link.LinkStatus;
-import io.kvcluster.ring.PeerProtocol;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.change.CopyProof;
 import io.kvcluster.ring.change.DrainProof;
 import io.kvcluster.ring.change.GroupReport;
@@ -37,25 +37,19 @@ public final class ReportBuilder {
     public boolean clockSkewed;
     public final Map<String, Boolean> peers = new HashMap<>();
     public Load load = LOAD;
-    public boolean supportsMoves;
     public List<CopyProof> copies = List.of();
     public Optional<DrainProof> drain = Optional.empty();
     public boolean leader;
-    /** Empty for a release without Raft groups. */
-    public Optional<List<GroupReport>> groups = Optional.empty();
-    /** Empty for a release that does not report partition health. */
+    public List<GroupReport> groups = List.of();
     public Optional<PartitionHealth> health = Optional.empty();
 
     public boolean diskFull;
     public Optional<ArchiveStatus> archive = Optional.empty();
     public Optional<RestoreStatus> restore = Optional.empty();
 
-    public int protocol = PeerProtocol.LINK_LOSSES;
-    public boolean supportsLinks = true;
-    public boolean supportsDrainRequests = true;
+    public int protocol = ProtocolLevel.NEWEST.version();
     public Optional<LinkStatus> link = Optional.empty();
 
-    /** Empty for a release that cannot count siblings. */
     public Optional<SiblingCount> siblings = Optional.empty();
 
     public SecurityReport security = SecurityReport.NONE;
@@ -93,11 +87,11 @@ public final class ReportBuilder {
                 "1.0",
                 protocol,
                 load,
-                new Moves(supportsMoves, copies, drain, groups),
+                new Moves(copies, drain, groups),
                 health,
                 archive,
                 restore,
-                new LinkReport(supportsLinks, supportsDrainRequests, link),
+                new LinkReport(link),
                 siblings,
                 security,
                 refusedRedisCommands,

@@ -248,7 +248,9 @@ class ClientAuthTest {
     @Test
     void aRemovedLinkKeepsItsCredentialsUntilItHasEnded() {
         SecuritySimulator world = SecuritySimulator.standard(
-                "link: {role: Secondary, address: 'east:50051', credentialsSecret: demo-admin}");
+                        "link: {role: Secondary, address: 'east:50051', credentialsSecret: demo-admin}")
+                .after(ObjectCache.RETRY_INTERVAL)
+                .settle();
         KvClusterStatus linked = Serialization.unmarshal("{\"link\": {\"id\": \"0a\"}}", KvClusterStatus.class);
 
         world.spec("").cluster.setStatus(linked);

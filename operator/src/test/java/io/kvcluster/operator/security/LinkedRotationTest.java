@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The CA of a cluster with a link is rotated. */
@@ -48,14 +48,14 @@ class LinkedRotationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CONNECTED, earlier release", "DISCONNECTED, no node", "REFUSED, no node"})
-    void withoutAReportOnlyAConfirmationOfThisCaEndsTheWait(LinkStatus.Connection connection, String cause) {
+    @EnumSource(names = {"DISCONNECTED", "REFUSED"})
+    void withoutAReportOnlyAConfirmationOfThisCaEndsTheWait(LinkStatus.Connection connection) {
         report(connection, List.of());
         world.request("ca").settle();
         world.cluster.getMetadata().setAnnotations(Map.of("kvcluster.io/link-trusts-ca", oldCa.getFirst()));
         Wait held = assertHeld();
         String newCa = publishedCas().getLast();
-        assertThat(held.message()).contains(cause);
+        assertThat(held.message()).contains("no node");
         assertThat(held.remedy()).endsWith("kvcluster.io/link-trusts-ca=" + newCa);
         world.cluster.getMetadata().setAnnotations(Map.of("kvcluster.io/link-trusts-ca", newCa));
         assertCompletes();

@@ -101,33 +101,6 @@ class PeerTlsTest {
         assertThat(world.settleConnected().settings().getPeerTls()).isEqualTo(PeerTlsStage.STRICT);
     }
 
-    @Test
-    void aNewClusterWithAnImageWithoutTlsReturnsToAccept() {
-        SecuritySimulator world = SecuritySimulator.settled(OLD);
-        assertThat(world.settings().getPeerTls()).isEqualTo(PeerTlsStage.ACCEPT);
-        assertThat(world.nodes.values()).allMatch(world::operatorConnects);
-        assertThat(world.result().reason()).isEqualTo("ImageWithoutTls");
-    }
-
-    @Test
-    void aRollbackReturnsToAcceptAndAnUpgradeToStrict() {
-        SecuritySimulator world = SecuritySimulator.settled("")
-                .spec(OLD)
-                .reconcile()
-                .restartPod("demo-0")
-                .reconcile()
-                .reconcile();
-        assertThat(world.route(world.node(0)).plaintext())
-                .as("only the status request precedes Accept")
-                .isEqualTo(Route.Plaintext.STATUS);
-        world.settle().assertPeersConnect();
-        assertThat(world.nodes.values()).allMatch(world::operatorConnects);
-        assertThat(world.events)
-                .anyMatch(event -> event.warning() && event.reason().equals("PeerTlsChanged"));
-        world.spec("").reconcile().restartPod("demo-0").settleConnected();
-        assertThat(world.settings().getPeerTls()).isEqualTo(PeerTlsStage.STRICT);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"peerTls: Required", "clientAuth: Required, peerTls: Auto"})
     void requiredNeverFallsBackForAnImageWithoutTls(String security) {
@@ -135,17 +108,6 @@ class PeerTlsTest {
         assertThat(world.settings().getPeerTls()).isEqualTo(PeerTlsStage.STRICT);
         assertThat(world.route(world.node(0)).plaintext()).isEqualTo(Route.Plaintext.NEVER);
         assertThat(world.result().reason()).isEqualTo("PeerTlsPending");
-    }
-
-    @Test
-    void aRollbackUnderRequiredIsReported() {
-        SecuritySimulator world = SecuritySimulator.settled("security: {clientAuth: Required}")
-                .spec(OLD)
-                .reconcile()
-                .restartPod("demo-0")
-                .settle();
-        assertThat(world.settings().getPeerTls()).isEqualTo(PeerTlsStage.STRICT);
-        assertThat(world.result().message()).contains("waiting for demo-0 to", "image without TLS");
     }
 
     @Test

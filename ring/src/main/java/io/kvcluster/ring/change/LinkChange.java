@@ -5,7 +5,6 @@ import io.kvcluster.proto.link.RemoteDrain;
 import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.proto.ring.LinkRole;
 import io.kvcluster.proto.ring.RingTable;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import java.util.Map;
@@ -38,7 +37,7 @@ public final class LinkChange {
     public record Step(Kind kind, RingCheck next) {}
 
     /**
-     * Makes the cluster the primary of a new link. Every member must support {@link PeerProtocol#LINKS}.
+     * Makes the cluster the primary of a new link.
      *
      * @param linkId 16 random lower-case hex digits
      */

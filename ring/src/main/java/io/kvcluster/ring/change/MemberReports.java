@@ -79,11 +79,10 @@ public final class MemberReports {
      */
     boolean hasConfirmedRaftCommit(Member member, int partition, long changedEpoch) {
         return reportOf(member)
-                .filter(report -> report.groups().isEmpty()
-                        || report.groups().get().stream()
-                                .anyMatch(group -> group.partition() == partition
-                                        && group.changedEpoch() == changedEpoch
-                                        && !group.awaitsCommit()))
+                .filter(report -> report.groups().stream()
+                        .anyMatch(group -> group.partition() == partition
+                                && group.changedEpoch() == changedEpoch
+                                && !group.awaitsCommit()))
                 .isPresent();
     }
 

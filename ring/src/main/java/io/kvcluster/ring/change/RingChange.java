@@ -7,6 +7,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.RingJson;
@@ -51,12 +52,13 @@ public final class RingChange {
             int write,
             int partitions,
             Defaults defaults,
-            boolean singleLeader) {
+            boolean singleLeader,
+            ProtocolLevel level) {
         public InitialRing {
             members = List.copyOf(members);
         }
 
-        /** Creates the parameters of a leaderless cluster. */
+        /** Creates the parameters of a leaderless cluster of this release. */
         public InitialRing(
                 String cluster,
                 String clusterId,
@@ -66,7 +68,17 @@ public final class RingChange {
                 int write,
                 int partitions,
                 Defaults defaults) {
-            this(cluster, clusterId, members, replicationFactor, read, write, partitions, defaults, false);
+            this(
+                    cluster,
+                    clusterId,
+                    members,
+                    replicationFactor,
+                    read,
+                    write,
+                    partitions,
+                    defaults,
+                    false,
+                    ProtocolLevel.NEWEST);
         }
     }
 
@@ -127,6 +139,7 @@ public final class RingChange {
         table.setCluster(first.cluster())
                 .setClusterId(first.clusterId())
                 .setEpoch(1)
+                .setProtocol(first.level().toField())
                 .setDefaults(first.defaults());
         for (int i = 0; i < members.size(); i++) {
             NewMember member = members.get(i);

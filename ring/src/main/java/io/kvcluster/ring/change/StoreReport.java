@@ -1,7 +1,6 @@
 package io.kvcluster.ring.change;
 
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The latest report that a store made about itself. Reports from one store about another are never used.
@@ -11,7 +10,7 @@ import java.util.Optional;
  * @param epoch the epoch of the ring that the store has persisted and uses, or 0 if it has none
  * @param suspectPartitions number of partitions that may have lost data and serve no reads
  * @param copies one proof per moving partition of which the store is a target replica
- * @param groups one report per moving partition that the store holds; absent for a release without Raft support
+ * @param groups one report per moving partition that the store holds
  */
 public record StoreReport(
         String storeId,
@@ -22,22 +21,9 @@ public record StoreReport(
         long diskFreeBytes,
         long logBytes,
         List<CopyProof> copies,
-        Optional<List<GroupReport>> groups) {
+        List<GroupReport> groups) {
     public StoreReport {
         copies = List.copyOf(copies);
-        groups = groups.map(List::copyOf);
-    }
-
-    /** Creates the report of a release without Raft support. */
-    public StoreReport(
-            String storeId,
-            int incarnation,
-            boolean live,
-            long epoch,
-            int suspectPartitions,
-            long diskFreeBytes,
-            long logBytes,
-            List<CopyProof> copies) {
-        this(storeId, incarnation, live, epoch, suspectPartitions, diskFreeBytes, logBytes, copies, Optional.empty());
+        groups = List.copyOf(groups);
     }
 }

@@ -2,13 +2,13 @@ package io.kvcluster.ring.change;
 
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MovePhase;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.Rings;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -48,7 +48,8 @@ final class FakeStores {
                 wanted.write(),
                 16,
                 Rings.defaults(),
-                wanted.singleLeader()));
+                wanted.singleLeader(),
+                ProtocolLevel.NEWEST));
         return new FakeStores(((RingChange.Created) made).ring());
     }
 
@@ -154,9 +155,9 @@ final class FakeStores {
                 free.getOrDefault(storeId, 1L << 40),
                 LOG_BYTES,
                 live && !withholdingCopyProofs.contains(storeId) ? copies(storeId) : List.of(),
-                Optional.of(ring.moving().stream()
+                ring.moving().stream()
                         .map(p -> new GroupReport(p, ring.changedEpoch(p), behind.contains(storeId)))
-                        .toList()));
+                        .toList());
     }
 
     private List<CopyProof> copies(String storeId) {

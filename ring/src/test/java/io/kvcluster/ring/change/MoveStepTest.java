@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Moves partition 0 from A, B, C to A, B, D and checks which reports each phase requires and which it ignores. */
@@ -48,7 +49,7 @@ class MoveStepTest {
 
     @Test
     void theProofOfARestoredVolumeDoesNotCount() {
-        StoreReport restored = new StoreReport(
+        StoreReport restored = report(
                 id(D), 0, true, 2, 0, 0, 0, proof(D, COPY_EPOCH, true, A, B, C).copies());
         assertThat(next(copy(), restored)).isEqualTo("demo-3 has not reported the progress of its copy yet");
     }
@@ -76,11 +77,11 @@ class MoveStepTest {
 
     @Test
     void suspectSourceIsContactedButDoesNotCount() {
-        StoreReport metAll = new StoreReport(
+        StoreReport metAll = report(
                 id(D), 1, true, 2, 0, 0, 0, List.of(new CopyProof(0, COPY_EPOCH, true, ids(A, B), ids(A, B, C))));
         assertThat(next(copy(), metAll)).isEqualTo("READ_NEW");
-        StoreReport metOnly = new StoreReport(
-                id(D), 1, true, 2, 0, 0, 0, List.of(new CopyProof(0, COPY_EPOCH, true, ids(A), ids(A, B, C))));
+        StoreReport metOnly =
+                report(id(D), 1, true, 2, 0, 0, 0, List.of(new CopyProof(0, COPY_EPOCH, true, ids(A), ids(A, B, C))));
         assertThat(next(copy(), metOnly)).isEqualTo("demo-3 has completed repair with 1 of 2 required source replicas");
     }
 
@@ -198,7 +199,7 @@ class MoveStepTest {
     @Test
     void adoptedEpochCountsWhileStoreIsDown() {
         Ring reading = ring(List.of(A, B, C), 2, 2, List.of(A, B, D), 2, 2, MovePhase.READ_NEW);
-        StoreReport earlier = new StoreReport(id(B), 1, false, 3, 0, 0, 0, List.of());
+        StoreReport earlier = report(id(B), 1, false, 3, 0, 0, 0, List.of());
         assertThat(next(reading, at(A, 3), earlier)).isEqualTo("arrived");
     }
 
@@ -309,16 +310,31 @@ class MoveStepTest {
 
     private static StoreReport proof(int member, long copyEpoch, boolean complete, Integer... exchanged) {
         List<String> ids = ids(exchanged);
-        return new StoreReport(
-                id(member), 1, true, 2, 0, 0, 0, List.of(new CopyProof(0, copyEpoch, complete, ids, ids)));
+        return report(id(member), 1, true, 2, 0, 0, 0, List.of(new CopyProof(0, copyEpoch, complete, ids, ids)));
+    }
+
+    /** The store's Raft group has committed under each ring of these tests. */
+    private static StoreReport report(
+            String id,
+            int incarnation,
+            boolean live,
+            long epoch,
+            int suspects,
+            long free,
+            long logBytes,
+            List<CopyProof> copies) {
+        List<GroupReport> groups = LongStream.rangeClosed(1, 9)
+                .mapToObj(changed -> new GroupReport(0, changed, false))
+                .toList();
+        return new StoreReport(id, incarnation, live, epoch, suspects, free, logBytes, copies, groups);
     }
 
     private static StoreReport at(int member, long epoch) {
-        return new StoreReport(id(member), 1, true, epoch, 0, 0, 0, List.of());
+        return report(id(member), 1, true, epoch, 0, 0, 0, List.of());
     }
 
     private static StoreReport down(int member) {
-        return new StoreReport(id(member), 1, false, 1, 0, 0, 0, List.of());
+        return report(id(member), 1, false, 1, 0, 0, 0, List.of());
     }
 
     /**

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,10 +88,7 @@ public final class NodeAdminService extends NodeAdminServiceGrpc.NodeAdminServic
             respond(caller, response(Verdict.INVALID, error));
             return;
         }
-        addresses.update(
-                hints,
-                request.getHintsList().stream()
-                        .collect(Collectors.toMap(AddressHint::getStoreId, AddressHint::getProtocolMax, Math::min)));
+        addresses.update(hints);
         keeper.offer(request.getRing(), "the operator", decision -> respond(caller, response(decision)));
     }
 

@@ -17,7 +17,7 @@ import io.kvcluster.node.storage.log.LogReport;
 import io.kvcluster.proto.admin.NodeStatus;
 import io.kvcluster.proto.admin.RefusedRedisCommand;
 import io.kvcluster.proto.security.SecurityStatus;
-import io.kvcluster.ring.PeerProtocol;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.Supplier;
@@ -77,15 +77,14 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
                 .setDiskFull(log.diskFull())
                 .addAllPeers(components.members().peers())
                 .setVersion(info.version())
-                .setProtocolMin(PeerProtocol.OLDEST)
-                .setProtocolMax(PeerProtocol.NEWEST)
+                .setProtocolMin(ProtocolLevel.OLDEST.version())
+                .setProtocolMax(ProtocolLevel.NEWEST.version())
                 .setClockEpochMillis(clock.wallMillis())
                 .setClockOutOfStep(clocks.skewed())
                 .setClockOffsetMillis(clocks.offsetMillis())
                 .setKeys(moves.clientKeys())
                 .setHints(components.store().hints().report().hints())
                 .setFollowsMoves(true)
-                .setSupportsDrainRequests(true)
                 .setSiblings(components.siblings().latest())
                 .setSecurity(components.security().get())
                 .setRepair(components.repair().status());

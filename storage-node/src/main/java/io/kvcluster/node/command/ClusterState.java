@@ -13,9 +13,6 @@ public interface ClusterState {
     /** The timestamp of the latest write or delete that the read has seen; 0 if there is none. */
     long latestHlc(Outcome.Read read);
 
-    /** Whether every member is known to support this version of the peer protocol. */
-    boolean allSupport(int protocol);
-
     /** Whether it is the secondary of a link. */
     boolean isSecondary();
 

@@ -137,25 +137,12 @@ public record Transaction(
         return operations.getFirst() instanceof Call call && call.program().hasScripts();
     }
 
-    /** Whether it has an operation that releases without the Redis port would reject. */
-    public boolean needsRedis() {
-        return operations.stream()
-                .anyMatch(operation -> operation instanceof Call
-                        || (operation instanceof Put put
-                                && (put.type() != ValueType.STRING || put.expiresAtMillis() != 0)));
-    }
-
     public boolean hasOneKey() {
         Key first = key();
         return conditions.stream().allMatch(condition -> condition.key().equals(first))
                 && operations.stream()
                         .allMatch(operation -> operation.key().equals(first)
                                 && operation.uses().size() == 1);
-    }
-
-    /** Whether its Raft entries may have several records, or internal ones. */
-    public boolean needsInternalRecords() {
-        return idempotency != null || !hasOneKey();
     }
 
     /** Whether any operation may change its key. */
@@ -199,7 +186,7 @@ public record Transaction(
 
     /**
      * The key was neither written nor deleted after this timestamp. It follows all other conditions, and does not identify
-     * the request. Holds wrongly once a tombstone was collected, and in releases before peer protocol 17.
+     * the request. Holds wrongly once a tombstone was collected.
      */
     public record IfUnchanged(Key key, long hlc) implements Condition {}
 

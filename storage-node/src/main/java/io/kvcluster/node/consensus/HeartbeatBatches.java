@@ -5,7 +5,6 @@ import io.kvcluster.node.peer.PeerMessageBuilders;
 import io.kvcluster.node.peer.Peers;
 import io.kvcluster.proto.raft.GroupHeartbeats;
 import io.kvcluster.raft.Message;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +42,9 @@ final class HeartbeatBatches {
         batches.clear();
     }
 
-    /** Whether {@link #add} may be called for this peer now. */
-    boolean isOpenFor(String peer) {
-        return collecting && peers.protocol(peer) >= PeerProtocol.BATCHED_HEARTBEATS;
+    /** Whether {@link #add} may be called now. */
+    boolean isOpen() {
+        return collecting;
     }
 
     /** @param message has no entries */

@@ -9,7 +9,6 @@ import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.raft.ConfirmAnswer;
 import io.kvcluster.proto.raft.ConfirmRequest;
 import io.kvcluster.raft.Term;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,10 +51,6 @@ final class LeadershipChecks {
     }
 
     void request(String peer, int partition, Term term, Listener listener) {
-        if (peers.protocol(peer) < PeerProtocol.BATCHED_READ_INDEX) {
-            listener.notConfirmed(peer);
-            return;
-        }
         List<Check> checks = pending.computeIfAbsent(peer, _ -> new ArrayList<>());
         checks.add(new Check(partition, term, listener));
         if (checks.size() == 1) {

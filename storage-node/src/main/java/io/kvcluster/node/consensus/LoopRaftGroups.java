@@ -50,7 +50,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private final int loopIndex;
     private final RaftGroups.Setup setup;
     private final RaftContext context;
-    private final RaftSupport raftSupport;
+    private final RaftUsage usage;
     private final Map<Integer, Hosted> groups; // sized so that iteration follows partition order
 
     private final AbandonedFences fences;
@@ -83,7 +83,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private record Hosted(RaftReplica replica, LeaderExecutor operations, ReleaseScanner releases) {}
 
     LoopRaftGroups(int loopIndex, RaftGroups.Setup setup, RaftContext context) {
-        this.raftSupport = context.support();
+        this.usage = context.support();
         this.loopIndex = loopIndex;
         this.setup = setup;
         this.groups = HashMap.newHashMap(2 * setup.replicas().size());
@@ -134,10 +134,10 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         context.loop().schedule(TICK_NANOS, this::tick);
         refresh();
         if (setup.storage().hasInternalRecords().getAsBoolean()) {
-            raftSupport.markTransactionsStarted();
+            usage.markTransactionsStarted();
         }
         if (setup.storage().hasTypedRecords().getAsBoolean()) {
-            raftSupport.markTypesStored();
+            usage.markTypesStored();
         }
         refreshWarmingUp();
         if (ticks % setup.settings().raft().heartbeatTicks() == 0) {
@@ -155,10 +155,10 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         if (++ticks % MAINTENANCE_TICKS == 0) {
             findAbandonedFences();
             context.recentPromotions().evict();
-            marking = setup.markerMillis() != 0 && raftSupport.mayHaveTransactions();
+            marking = setup.markerMillis() != 0 && usage.mayHaveTransactions();
             openEagerGroups();
             releaseDeletedKeys();
-            if (raftSupport.hasStarted()) {
+            if (usage.hasStarted()) {
                 recovery.openDamaged();
             }
             groups.values().forEach(hosted -> hosted.replica().maintain());
@@ -171,7 +171,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
                 oldest = Math.max(oldest, oldestLockMillis(hosted));
             }
             oldestLockMillis = oldest;
-            if (loopIndex == 0 && raftSupport.haveTransactionsStarted()) {
+            if (loopIndex == 0 && usage.haveTransactionsStarted()) {
                 setup.callbacks().measureReceipts().run();
             }
             memoryUsed = context.memory().used();
@@ -217,7 +217,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     /** The groups in which a transaction may be unfinished, or that cannot tell. */
     int countUnfinished() {
-        return !raftSupport.haveTransactionsStarted()
+        return !usage.haveTransactionsStarted()
                 ? 0
                 : (recovery.isOpeningAny() ? 1 : 0)
                         + partitions(group -> !group.hasCaughtUp()
@@ -305,7 +305,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     /** Keys are not released while the partition moves, because a joining replica may not have the deletion yet. */
     private void releaseDeletedKeys() {
         Ring ring = currentRing;
-        if (ring != null && raftSupport.canRelease()) {
+        if (ring != null) {
             groups.forEach((partition, hosted) -> {
                 if (hosted.replica().isLeader() && !ring.moves(partition)) {
                     hosted.releases().scanNextPage();
@@ -442,7 +442,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     /**
      * Starts the group if necessary. The caller has evidence that every member supports Raft: a message from another replica, single-leader mode,
-     * or an operation, whose coordinator has checked {@link RaftSupport}. This node's own knowledge may be incomplete after a restart.
+     * or an operation, whose coordinator has checked {@link RaftUsage}. This node's own knowledge may be incomplete after a restart.
      */
     private void withGroup(int partition, Runnable then) {
         if (groups.containsKey(partition)) {
@@ -465,7 +465,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     @Override
     public void start(int partition, RaftMembers members, PersistedGroup persisted) {
         RaftStateMachine stateMachine = setup.replicas().get(partition).stateMachine();
-        raftSupport.markStarted();
+        usage.markStarted();
         context.events().joined(partition);
         RaftReplica group = new RaftReplica(context, partition, stateMachine, members, persisted);
         if (!fullDisks.isEmpty()) {

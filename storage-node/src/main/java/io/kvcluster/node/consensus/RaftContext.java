@@ -35,5 +35,5 @@ record RaftContext(
         LeadershipChecks confirmations,
         HeartbeatBatches heartbeats,
         FollowedLeaders followed,
-        RaftSupport support,
+        RaftUsage support,
         Function<TermLog, KeyGate> gates) {}

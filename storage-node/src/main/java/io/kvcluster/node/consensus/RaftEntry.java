@@ -44,7 +44,7 @@ final class RaftEntry {
     /** See {@code GroupEntry.clock}; 0 for none. */
     final long clock;
 
-    /** Whether it has the format that releases without internal records would misread. */
+    /** Whether it has the format of transactions, which needs segment format 3. */
     final boolean isOfTransaction;
 
     /** Whether a record holds a hash or a set. */

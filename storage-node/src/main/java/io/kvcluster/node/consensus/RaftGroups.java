@@ -3,6 +3,7 @@ package io.kvcluster.node.consensus;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.coordinator.GroupLeaders;
+import io.kvcluster.node.peer.DataInUse;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerRequest;
@@ -27,7 +28,6 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -67,16 +67,14 @@ public final class RaftGroups implements GroupLeaders {
     /**
      * Work that the groups delegate to the rest of the node.
      *
-     * @param requireProtocol refuses peers below this protocol version from then on; runs on any thread
-     * @param reportedProtocol a store's newest protocol version according to the operator; 0 if unknown
+     * @param announce reports this to the peers from then on; runs on any thread
      * @param gates called on the partition's loop when this store becomes its leader
      * @param measureReceipts called periodically on the first loop, once this store has an internal record
      */
     public record Callbacks(
             StateTransfers stateTransfers,
             FencedKeys fenced,
-            IntConsumer requireProtocol,
-            ToIntFunction<String> reportedProtocol,
+            Consumer<DataInUse> announce,
             Function<TermLog, KeyGate> gates,
             Runnable measureReceipts) {}
 
@@ -129,19 +127,14 @@ public final class RaftGroups implements GroupLeaders {
     }
 
     private final Setup setup;
-    private final RaftSupport raftSupport;
+    private final RaftUsage usage;
     private final GroupStats stats;
     private final FollowedLeaders followed;
     private final List<LoopRaftGroups> loops = new ArrayList<>();
 
     public RaftGroups(Setup setup, GroupEvents events) {
         this.setup = setup;
-        this.raftSupport = new RaftSupport(
-                setup.node().storeId(),
-                setup.node().rings(),
-                setup.node().peers(),
-                setup.callbacks().reportedProtocol(),
-                setup.callbacks().requireProtocol());
+        this.usage = new RaftUsage(setup.node(), setup.callbacks().announce());
         this.stats = new GroupStats(setup.node().storeId(), setup.replicas().size(), events);
         this.followed = new FollowedLeaders(setup.replicas().size());
         Disk disk = setup.storage().disk();
@@ -180,7 +173,7 @@ public final class RaftGroups implements GroupLeaders {
                             setup.node().peers()),
                     new HeartbeatBatches(setup.node().peers()),
                     followed,
-                    raftSupport,
+                    usage,
                     setup.callbacks().gates());
             loops.add(new LoopRaftGroups(i, setup, context));
         }
@@ -294,29 +287,9 @@ public final class RaftGroups implements GroupLeaders {
         return loopOf(partition).hasRecordedDamage(partition);
     }
 
-    @Override
-    public Outcome.@Nullable NotApplied obstacle() {
-        return raftSupport.obstacle();
-    }
-
-    @Override
-    public Outcome.@Nullable NotApplied transactionsObstacle() {
-        return raftSupport.transactionsObstacle();
-    }
-
-    @Override
-    public Outcome.@Nullable NotApplied redisObstacle() {
-        return raftSupport.redisObstacle();
-    }
-
-    /** See {@link RaftSupport#hasTypes}. Thread-safe. */
-    public boolean hasTypes() {
-        return raftSupport.hasTypes();
-    }
-
-    /** See {@link RaftSupport#mayHaveTransactions}. Thread-safe. */
+    /** See {@link RaftUsage#mayHaveTransactions}. Thread-safe. */
     public boolean mayHaveTransactions() {
-        return raftSupport.mayHaveTransactions();
+        return usage.mayHaveTransactions();
     }
 
     /** The age of the oldest lock in the groups that this store leads; 0 for none. Thread-safe. */
@@ -333,22 +306,12 @@ public final class RaftGroups implements GroupLeaders {
 
     /** Whether this store has an internal record, or an entry with several records. Thread-safe. */
     public boolean haveTransactionsStarted() {
-        return raftSupport.haveTransactionsStarted();
+        return usage.haveTransactionsStarted();
     }
 
-    /** See {@link RaftSupport#mayHaveReceipts}. Thread-safe. */
+    /** See {@link RaftUsage#mayHaveReceipts}. Thread-safe. */
     public boolean mayHaveReceipts() {
-        return raftSupport.mayHaveReceipts();
-    }
-
-    @Override
-    public boolean allSupport(int protocol) {
-        return raftSupport.allSupport(protocol);
-    }
-
-    /** Whether every member can store the receipts of a linked cluster. Thread-safe. */
-    public boolean canImportReceipts() {
-        return raftSupport.canImportReceipts();
+        return usage.mayHaveReceipts();
     }
 
     /** Counts the groups in which a transaction may be unfinished. {@code done} runs on a core loop. Thread-safe. */

@@ -180,7 +180,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     /** <b>Must</b>: a heartbeat is not batched while appends are in flight. It could overtake them and be rejected. */
     private void send(String to, Message message) {
-        boolean batched = context.heartbeats().isOpenFor(to)
+        boolean batched = context.heartbeats().isOpen()
                 && (message instanceof Message.Appended
                         || (message instanceof Message.Append append
                                 && append.entries().isEmpty()

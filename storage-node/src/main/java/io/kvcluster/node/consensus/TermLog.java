@@ -193,7 +193,7 @@ public final class TermLog {
     /** Proposes the records as one entry. Returns null, or the reason for a refusal. The other parameters are those of {@code GroupEntry}. */
     public @Nullable LeaderRefusal propose(Map<Key, KeyRecord> records, long clock, boolean urgent, Proposal proposal) {
         Map.Entry<Key, KeyRecord> first = records.entrySet().iterator().next();
-        // Such an entry keeps a downgrade possible.
+        // Such an entry does not start transactions in the cluster, which would give backups more work.
         boolean plain = records.size() == 1 && !InternalKeys.includes(first.getKey());
         Effect.Refused.Cause why = replica.propose(
                 plain

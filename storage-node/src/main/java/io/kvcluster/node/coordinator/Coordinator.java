@@ -143,11 +143,6 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
     }
 
     @Override
-    public boolean allSupport(int protocol) {
-        return groups.allSupport(protocol);
-    }
-
-    @Override
     public boolean isSecondary() {
         return rings.get() instanceof Ring ring && ring.link().isSecondary();
     }
@@ -182,9 +177,9 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
             MemoryLease memory = node.memory().account(MemoryUse.RESPONSES).newLease();
             new ReadOnlyTransaction(this, loopOf(txn), txn, memory, done).startPass();
         } else if (txn.request().forwarded() || txn.transaction().idempotency() == null) {
-            transactOnLeader(txn, done);
+            execute(txn, done);
         } else {
-            new KeyedRequest(this, groups, loopOf(txn), txn, done).start();
+            new KeyedRequest(this, loopOf(txn), txn, done).start();
         }
     }
 
@@ -194,16 +189,6 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
 
     boolean mayHaveReceipts() {
         return node.transactions().mayHaveReceipts();
-    }
-
-    void transactOnLeader(Command.Txn txn, Consumer<Outcome> done) {
-        Outcome.NotApplied obstacle = txn.transaction().needsInternalRecords() ? groups.transactionsObstacle() : null;
-        obstacle = obstacle == null && txn.transaction().needsRedis() ? groups.redisObstacle() : obstacle;
-        if (obstacle == null) {
-            execute(txn, done);
-        } else {
-            done.accept(obstacle);
-        }
     }
 
     private Consumer<Outcome> counting(Command.Txn txn, Consumer<Outcome> done) {

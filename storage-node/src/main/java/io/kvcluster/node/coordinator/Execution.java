@@ -10,7 +10,6 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryLease;
 import io.kvcluster.node.seams.memory.Priority;
 import io.kvcluster.node.version.KeyRecord;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.function.Consumer;
@@ -253,10 +252,8 @@ final class Execution implements Runnable {
     }
 
     /** Turns a put or a delete that has a receipt into a transaction, which can be resent if its leader is lost. */
-    void useReceipt(GroupLeaders groups) {
-        if (command.request().receipt() != null
-                && !(command instanceof Command.Txn)
-                && groups.allSupport(PeerProtocol.REDIS)) {
+    void useReceipt() {
+        if (command.request().receipt() != null && !(command instanceof Command.Txn)) {
             command = new Command.Txn(Transaction.of(command, List.of()), command.request());
         }
     }

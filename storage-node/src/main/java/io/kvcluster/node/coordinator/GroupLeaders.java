@@ -4,7 +4,6 @@ import com.google.common.base.Enums;
 import io.kvcluster.node.command.Expiry;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext.Condition;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.version.KeyRecord;
@@ -15,18 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The Raft groups as coordinators use them. Calls and callbacks run on the partition's loop. */
 public interface GroupLeaders {
-    /** Returns the reason why groups cannot start, such as an older or unreachable member, or null if they can. */
-    Outcome.@Nullable NotApplied obstacle();
-
-    /** Returns the reason why {@link Transaction#needsInternalRecords such transactions} cannot run yet, or null if they can. Thread-safe. */
-    Outcome.@Nullable NotApplied transactionsObstacle();
-
-    /** Likewise for {@link Transaction#needsRedis such transactions}. Thread-safe. */
-    Outcome.@Nullable NotApplied redisObstacle();
-
-    /** Whether every member is known to support this version of the peer protocol. Thread-safe. */
-    boolean allSupport(int protocol);
-
     /** The store ID of the partition's leader; null if it is unknown. */
     @Nullable String leader(int partition);
 
@@ -165,62 +152,4 @@ public interface GroupLeaders {
             return TxnStepResult.Status.valueOf(name());
         }
     }
-
-    /** For a node without Raft groups. */
-    GroupLeaders NONE = new GroupLeaders() {
-        @Override
-        public Outcome.NotApplied obstacle() {
-            return new Outcome.NotApplied(Reason.NOT_BUILT, true, "this node has no Raft groups");
-        }
-
-        @Override
-        public Outcome.NotApplied transactionsObstacle() {
-            return obstacle();
-        }
-
-        @Override
-        public Outcome.NotApplied redisObstacle() {
-            return obstacle();
-        }
-
-        @Override
-        public boolean allSupport(int protocol) {
-            return false;
-        }
-
-        @Override
-        public @Nullable String leader(int partition) {
-            return null;
-        }
-
-        @Override
-        public boolean holds(int partition, Key key, long version) {
-            return false;
-        }
-
-        @Override
-        public Outcome.@Nullable Promotion recentPromotion(int partition, Key key) {
-            return null;
-        }
-
-        @Override
-        public void whenLogIsStored(int partition, Consumer<Boolean> then) {
-            then.accept(true);
-        }
-
-        @Override
-        public void confirmLeadership(int partition, Consumer<Boolean> then) {
-            then.accept(false);
-        }
-
-        @Override
-        public void read(int partition, Key key, Callback answer) {
-            answer.refused(LeaderRefusal.NOT_THE_LEADER);
-        }
-
-        @Override
-        public void write(int partition, Write write, Callback answer) {
-            answer.refused(LeaderRefusal.NOT_THE_LEADER);
-        }
-    };
 }

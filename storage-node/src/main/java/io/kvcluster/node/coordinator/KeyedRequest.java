@@ -38,16 +38,14 @@ final class KeyedRequest {
 
     private final Coordinator coordinator;
     private final ReplicaSet.NodeServices node;
-    private final GroupLeaders groups;
     private final Loop loop;
     private final Command.Txn command;
     private final Transaction.Idempotency request;
     private final Consumer<Outcome> done;
 
-    KeyedRequest(Coordinator coordinator, GroupLeaders groups, Loop loop, Command.Txn command, Consumer<Outcome> done) {
+    KeyedRequest(Coordinator coordinator, Loop loop, Command.Txn command, Consumer<Outcome> done) {
         this.coordinator = coordinator;
         this.node = coordinator.node;
-        this.groups = groups;
         this.loop = loop;
         this.command = command;
         this.request = Objects.requireNonNull(command.transaction().idempotency());
@@ -71,7 +69,7 @@ final class KeyedRequest {
                                     + Instant.ofEpochMilli(nowMillis))
                     .unsettled());
         } else if (!command.transaction().hasCallersKey()) {
-            coordinator.transactOnLeader(command, outcome -> done.accept(unlessExpired(outcome)));
+            coordinator.execute(command, outcome -> done.accept(unlessExpired(outcome)));
         } else if (!loop.offer(this::claimAndRun)) {
             done.accept(command.refusedEarly(coordinator.overloaded()));
         }
@@ -85,10 +83,7 @@ final class KeyedRequest {
 
     private void claimAndRun() {
         Ring ring = node.rings().current();
-        Outcome.NotApplied obstacle = groups.transactionsObstacle();
-        if (obstacle != null) {
-            done.accept(obstacle.reason() == Reason.NOT_BUILT ? obstacle : obstacle.unsettled());
-        } else if (!coordinator.node.transactions().mayHaveReceipts()
+        if (!coordinator.node.transactions().mayHaveReceipts()
                 && (ring.isReadOnly() || ring.link().isSecondary())) {
             // It is refused, and must not start Raft in this cluster.
             run(command.transaction(), outcome -> done.accept(settle(outcome, true)));
@@ -130,8 +125,7 @@ final class KeyedRequest {
                 repeat(result.getEarlier());
             } else if (status == Status.DONE && result.getUnclaimed() != Status.STATUS_UNSPECIFIED) {
                 replayOr(error(result.getUnclaimed()), true);
-            } else if (status == Status.DONE || status == Status.ABORTED) {
-                // The latter is from an earlier release, which has no claims.
+            } else if (status == Status.DONE) {
                 runAs(form.claim(), true);
             } else if (status != Status.NO_QUORUM
                     && status != Status.TOO_FEW_REPLICAS
@@ -177,7 +171,7 @@ final class KeyedRequest {
         }
 
         private void replayOr(Transaction txn, Outcome.NotApplied error, Consumer<Outcome> then) {
-            coordinator.transactOnLeader(
+            coordinator.execute(
                     new Command.Txn(txn.replayOnly(), command.request().forwardingToLeader()),
                     outcome -> then.accept(
                             outcome instanceof Outcome.NotApplied refused && !isResult(refused)
@@ -187,7 +181,7 @@ final class KeyedRequest {
     }
 
     private void run(Transaction txn, Consumer<Outcome> then) {
-        coordinator.transactOnLeader(new Command.Txn(txn, command.request()), then);
+        coordinator.execute(new Command.Txn(txn, command.request()), then);
     }
 
     /** <b>Must</b>: an obstacle means "not applied" only if there is no receipt, and no earlier attempt can still get one. */

@@ -15,7 +15,6 @@ import io.kvcluster.node.wire.ForwardCodec;
 import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,7 +71,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
 
     /** @param leaderOnly refuse with the leader's address instead of forwarding */
     LeaderRequest(Execution execution, ReplicaSet.NodeServices node, GroupLeaders groups, boolean leaderOnly) {
-        execution.useReceipt(groups);
+        execution.useReceipt();
         this.execution = execution;
         this.node = node;
         this.groups = groups;
@@ -350,17 +349,6 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
     // --- remote leader
 
     private void forward(Ring ring, Member to) {
-        int protocol = node.peers().protocol(to.getStoreId());
-        if (execution.command() instanceof Command.Txn txn
-                && protocol != 0
-                && protocol < (txn.transaction().isReplayOnly() ? PeerProtocol.CLAIMS : PeerProtocol.TRANSACTIONS)) {
-            finish(new Outcome.NotApplied(
-                    Reason.NOT_BUILT,
-                    true,
-                    "transactions are unavailable until every member supports them: " + to.getName()
-                            + " runs an older release"));
-            return;
-        }
         execution.trace().requested(to.getName(), OperationTrace.Step.FORWARD);
         PeerMessage.Builder message = ReplicaSet.message(ring, execution.trace())
                 .setForwardRequest(ForwardCodec.toLeader(execution.command(), execution.recordRead() != null));

@@ -256,7 +256,7 @@ final class QuorumWrite extends Operation implements CoordinatedWriteListener {
      * Later writes have changed the context, so only the promotion itself shows the outcome. If it adopted a later quorum write,
      * that one replaced this write, as it would have without a promotion.
      *
-     * @param promotion null if the leader has changed since, or runs an earlier release
+     * @param promotion null if the leader has changed since
      */
     private void resolveFromPromotion(KeyRecord record, Outcome.@Nullable Promotion promotion) {
         long timestamp = record.greatest().orElseThrow().hlc();

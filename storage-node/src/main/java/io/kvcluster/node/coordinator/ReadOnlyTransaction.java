@@ -111,7 +111,7 @@ final class ReadOnlyTransaction {
         Transaction gets = new Transaction(
                 List.of(),
                 busy.stream().<Transaction.Operation>map(Transaction.Get::new).toList());
-        coordinator.transactOnLeader(
+        coordinator.execute(
                 new Command.Txn(gets, command.request().forwardingToLeader()),
                 outcome -> loop.post(() -> onBusyKeys(outcome)));
     }
@@ -136,7 +136,7 @@ final class ReadOnlyTransaction {
     }
 
     private void lockAllKeys() {
-        end(() -> coordinator.transactOnLeader((Command.Txn) command.forwardingToLeader(), done));
+        end(() -> coordinator.execute((Command.Txn) command.forwardingToLeader(), done));
     }
 
     private void add(Key key, Outcome.Read read) {

@@ -1,7 +1,6 @@
 package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Command;
-import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.version.RecordMeta;
@@ -29,11 +28,8 @@ final class StrongProtocol implements Protocol {
 
     @Override
     public void serve(Execution execution, Ring ring) {
-        Outcome.NotApplied noRaft = groups.obstacle();
-        if ((noRaft == null && !mayUseQuorums(execution)) || needsLeader(execution)) {
+        if (!mayUseQuorums(execution) || needsLeader(execution)) {
             new LeaderRequest(execution, node, groups, false).start();
-        } else if (noRaft != null && isExplicitlyStrong(execution)) {
-            execution.complete(noRaft);
         } else {
             quorums.serve(execution, ring); // Level quorum is linearizable too.
         }
@@ -50,11 +46,6 @@ final class StrongProtocol implements Protocol {
 
     private boolean needsLeader(Execution execution) {
         return execution.isForLeader() || execution.isOwned() || !isLeaderless(execution);
-    }
-
-    private static boolean isExplicitlyStrong(Execution execution) {
-        return execution.command().request().level() != null
-                || execution.command().request().condition() != null;
     }
 
     /** Based on the local replica. If another replica reports Raft ownership, the operation is redirected then. */

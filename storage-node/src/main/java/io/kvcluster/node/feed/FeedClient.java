@@ -6,7 +6,6 @@ import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerMessageBuilders;
 import io.kvcluster.node.peer.PeerResponseListener;
-import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.feed.ChangesRequest;
 import io.kvcluster.proto.feed.ChangesResponse;
@@ -14,7 +13,6 @@ import io.kvcluster.proto.feed.FeedReadRequest;
 import io.kvcluster.proto.feed.ScanRequest;
 import io.kvcluster.proto.feed.ScanResponse;
 import io.kvcluster.proto.peer.PeerMessage;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +49,9 @@ final class FeedClient {
         return storeId.equals(node.storeId());
     }
 
-    /** Whether the store appears to be up and supports the feed. */
+    /** Whether the store appears to be up. */
     boolean canReach(String storeId) {
-        Peers peers = node.peers();
-        return isLocal(storeId) || (peers.isReachable(storeId) && peers.protocol(storeId) >= PeerProtocol.FEED);
+        return isLocal(storeId) || node.peers().isReachable(storeId);
     }
 
     /** Whether the store is another node that has just started, and responds slowly. */

@@ -9,8 +9,6 @@ import io.kvcluster.node.feed.journal.JournalService;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryUse;
-import io.kvcluster.proto.ring.Member;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -72,15 +70,12 @@ public final class Watches implements KeyWatcher {
     @Override
     public Subscription watch(Query query, Sink sink) {
         Ring ring = services.node().rings().get();
-        Outcome.NotApplied refusal = ring == null
-                ? new Outcome.NotApplied(Reason.NO_RING, true, "node " + nodeName + " has no ring yet")
-                : checkMembers(ring);
-        if (ring == null || refusal != null) {
-            sink.fail(Objects.requireNonNull(refusal));
+        if (ring == null) {
+            sink.fail(new Outcome.NotApplied(Reason.NO_RING, true, "node " + nodeName + " has no ring yet"));
             return Subscription.ENDED;
         }
         long bytes = Feed.idleBytes(ring, query.range());
-        refusal = admit(bytes);
+        Outcome.NotApplied refusal = admit(bytes);
         if (refusal != null) {
             sink.fail(refusal);
             return Subscription.ENDED;
@@ -98,21 +93,6 @@ public final class Watches implements KeyWatcher {
             }
         });
         return watch;
-    }
-
-    /** A member that has not been reachable yet is no obstacle, because feeds need only a quorum. */
-    private Outcome.@Nullable NotApplied checkMembers(Ring ring) {
-        for (Member member : ring.members()) {
-            int protocol = services.node().peers().protocol(member.getStoreId());
-            if (protocol != 0 && protocol < PeerProtocol.FEED && !member.getDiskGone()) {
-                return new Outcome.NotApplied(
-                        Reason.NOT_BUILT,
-                        true,
-                        "watches are unavailable until every member is upgraded: " + member.getName()
-                                + " runs an older release");
-            }
-        }
-        return null;
     }
 
     private Outcome.@Nullable NotApplied admit(long bytes) {

@@ -12,7 +12,6 @@ import io.kvcluster.proto.link.CheckpointExchangeOrBuilder;
 import io.kvcluster.proto.link.LinkCheckpoint;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.Member;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -136,10 +135,7 @@ final class CheckpointGossip {
 
     private void send(Map<String, CheckpointExchange.Builder> messages, Runnable done) {
         Peers peers = services.node().peers();
-        messages.keySet()
-                .removeIf(storeId -> storeId.equals(services.node().storeId())
-                        || !peers.isUp(storeId)
-                        || peers.protocol(storeId) < PeerProtocol.LINKS);
+        messages.keySet().removeIf(storeId -> storeId.equals(services.node().storeId()) || !peers.isUp(storeId));
         int[] pending = {messages.size() + 1};
         Runnable ended = () -> {
             if (--pending[0] == 0) {

@@ -6,6 +6,7 @@ import io.kvcluster.proto.link.LinkStatus;
 import io.kvcluster.proto.link.RemoteDrain;
 import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.proto.ring.LinkRole;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
 import java.util.List;
@@ -32,11 +33,8 @@ final class HandshakeRules {
         this.name = "cluster " + remote.getCluster() + " at " + link.table().getAddress();
     }
 
-    /**
-     * @param skewMillis the least by which the two clocks differ
-     * @param hasTypes this cluster has stored a hash or a set
-     */
-    static Verdict evaluate(Ring ring, ClusterDescription remote, long skewMillis, boolean hasTypes) {
+    /** @param skewMillis the least by which the two clocks differ */
+    static Verdict evaluate(Ring ring, ClusterDescription remote, long skewMillis) {
         if (remote.getClusterId().isEmpty()) {
             return new Verdict(
                     LinkStatus.Connection.DISCONNECTED,
@@ -44,9 +42,9 @@ final class HandshakeRules {
         }
         HandshakeRules rules = new HandshakeRules(ring, remote);
         return rules.wrongCluster()
+                .or(rules::outdated)
                 .or(rules::lostData)
                 .or(rules::wrongSettings)
-                .or(() -> rules.lacksTypes(hasTypes))
                 .or(() -> rules.wrongClock(skewMillis))
                 .map(why -> new Verdict(LinkStatus.Connection.REFUSED, why))
                 .orElseGet(rules::progress);
@@ -154,11 +152,12 @@ final class HandshakeRules {
                         + ", but must be equal in linked clusters");
     }
 
-    private Optional<String> lacksTypes(boolean needed) {
-        return needed && !remote.getSupportsTypes()
-                ? Optional.of("this cluster has stored hashes or sets, which " + name
-                        + " does not support; upgrade all its members")
-                : Optional.empty();
+    /** The previous release is the first that imports receipts. */
+    private Optional<String> outdated() {
+        return remote.getImportsReceipts()
+                ? Optional.empty()
+                : Optional.of(name + " has a member that is older than " + ProtocolLevel.OLDEST_RELEASE
+                        + "; upgrade that cluster");
     }
 
     private Optional<String> wrongClock(long skewMillis) {

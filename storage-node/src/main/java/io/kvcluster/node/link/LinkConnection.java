@@ -133,7 +133,6 @@ final class LinkConnection {
             services.ledger().onPromoted(ring);
         } else if (isBoundTo(ring, remote)) {
             services.ledger().mergeFromRemote(remote.getHistory(), ring);
-            services.ledger().setRemoteSupportsTypes(ring, remote.getSupportsTypes());
             services.ledger().retain(ring, Set.copyOf(remote.getStoresList()));
         }
     }
@@ -182,14 +181,7 @@ final class LinkConnection {
         }
         return switch (handshake.reply()) {
             case RemoteCluster.Reply.Received<ClusterDescription>(ClusterDescription remote) ->
-                new State(
-                        link,
-                        HandshakeRules.evaluate(
-                                ring,
-                                remote,
-                                handshake.skewMillis(),
-                                services.hasTypes().getAsBoolean()),
-                        remote);
+                new State(link, HandshakeRules.evaluate(ring, remote, handshake.skewMillis()), remote);
             case RemoteCluster.Reply.Failed<ClusterDescription>(String cause) ->
                 new State(
                         link,

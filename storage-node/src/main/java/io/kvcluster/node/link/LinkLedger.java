@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node remembers about its link across restarts: the marks of both clusters' stores, a promotion, the other cluster's support of types, and the times of the last
+ * What a node remembers about its link across restarts: the marks of both clusters' stores, a promotion, and the times of the last
  * checkpoints. Those checkpoints count for the reported lag, copy progress and recovery points, but never resume a feed. Thread-safe.
  */
 public final class LinkLedger {
@@ -56,7 +56,6 @@ public final class LinkLedger {
     private final AtomicReference<Map<String, StoreMark>> marks = new AtomicReference<>(Map.of());
 
     private volatile @Nullable String promotedLinkId;
-    private volatile @Nullable String linkIdWithTypes;
     private volatile boolean compared;
 
     /** Blocks. */
@@ -67,7 +66,6 @@ public final class LinkLedger {
         this.loaded = parse(file.read().map(Saved::exchange).orElse(""));
         add(loaded.getMarksList());
         promotedLinkId = loaded.getPromoted() ? loaded.getLinkId() : null;
-        linkIdWithTypes = loaded.getRemoteSupportsTypes() ? loaded.getLinkId() : null;
     }
 
     private static CheckpointExchange parse(String saved) {
@@ -156,16 +154,11 @@ public final class LinkLedger {
             if (message.getPromoted()) {
                 onPromoted(ring);
             }
-            if (message.getRemoteSupportsTypes()) {
-                setRemoteSupportsTypes(ring, true);
-            }
         }
     }
 
     void addTo(CheckpointExchange.Builder message, Ring ring) {
-        message.addAllMarks(marks(ring))
-                .setPromoted(isPromoted(ring))
-                .setRemoteSupportsTypes(remoteSupportsTypes(ring));
+        message.addAllMarks(marks(ring)).setPromoted(isPromoted(ring));
     }
 
     /** Forgets the stores that have left both clusters without a forced recovery. */
@@ -199,20 +192,6 @@ public final class LinkLedger {
     /** Whether the secondary of the ring's link is known to be promoted. */
     boolean isPromoted(Ring ring) {
         return ring.link().id().equals(promotedLinkId);
-    }
-
-    // --- hashes and sets
-
-    void setRemoteSupportsTypes(Ring ring, boolean supports) {
-        if (supports != remoteSupportsTypes(ring)) {
-            linkIdWithTypes = supports ? ring.link().id() : null;
-            save(ring);
-        }
-    }
-
-    /** As of the last handshake that a member has completed. */
-    boolean remoteSupportsTypes(Ring ring) {
-        return ring.link().id().equals(linkIdWithTypes);
     }
 
     // --- checkpoints

@@ -13,7 +13,6 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.QuorumNeeds;
 import io.kvcluster.ring.Ring;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replicas indexed by partition
  * @param missed stores hints for the replicas that missed an import
- * @param supportsTypes whether every member can store hashes and sets
- * @param hasTypes whether any member is known to have stored one
  */
 public record LinkServices(
         NodeContext node,
@@ -38,10 +35,7 @@ public record LinkServices(
         MissedWrites missed,
         NodeRepair repair,
         IntPredicate hasWholeRaftLog,
-        BooleanSupplier supportsTypes,
-        BooleanSupplier hasTypes,
-        TxnLeaders transactions,
-        BooleanSupplier canImportReceipts) {
+        TxnLeaders transactions) {
     public LinkServices {
         replicas = List.copyOf(replicas);
     }

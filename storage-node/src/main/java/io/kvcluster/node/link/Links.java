@@ -1,7 +1,5 @@
 package io.kvcluster.node.link;
 
-import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.coordinator.HlcAges;
 import io.kvcluster.node.coordinator.SynchronousLink;
 import io.kvcluster.node.feed.RecordFeed;
@@ -52,27 +50,6 @@ public final class Links implements ReplicationEndpoint {
 
     public SynchronousLink synchronous() {
         return synchronous;
-    }
-
-    /**
-     * Returns why no hash or set may be written, or null if one may. Once the cluster has one, the handshake refuses an older
-     * cluster instead, so that these writes do not depend on the other cluster being reachable.
-     */
-    public Outcome.@Nullable NotApplied typesObstacle() {
-        Ring ring = services.ring();
-        return ring == null || !ring.link().exists() || services.hasTypes().getAsBoolean() || remoteSupportsTypes(ring)
-                ? null
-                : new Outcome.NotApplied(
-                        Reason.NOT_BUILT,
-                        true,
-                        "hashes and sets are unavailable until the linked cluster reports that it supports them; upgrade that cluster, and check the condition Linked");
-    }
-
-    private boolean remoteSupportsTypes(Ring ring) {
-        ClusterDescription remote = connection.state(ring).remote();
-        return remote.getClusterId().isEmpty()
-                ? services.ledger().remoteSupportsTypes(ring)
-                : remote.getSupportsTypes();
     }
 
     public void register(RequestTable table) {
@@ -147,11 +124,6 @@ public final class Links implements ReplicationEndpoint {
                 services.ledger().mergeFromRemote(request.getHistory(), ring);
             }
             ClusterLink.Builder link = ring.link().table().toBuilder().clearAddress();
-            // Must: an earlier release ignores a loss, and would report the link as healthy.
-            if (!request.hasHistory()
-                    && (link.getDataLost() || services.ledger().isRolledBack(ring))) {
-                link.setPaused(true);
-            }
             description
                     .setLink(link)
                     .setHistory(history(ring))
@@ -166,8 +138,8 @@ public final class Links implements ReplicationEndpoint {
                 .setConflictResolution(ring.defaults().getConflictResolution())
                 .setResolver(ring.defaults().getResolver())
                 .setLoading(ring.isLoading())
-                .setImportsReceipts(services.canImportReceipts().getAsBoolean())
-                .setSupportsTypes(services.supportsTypes().getAsBoolean())
+                .setImportsReceipts(true)
+                .setSupportsTypes(true)
                 .build();
     }
 

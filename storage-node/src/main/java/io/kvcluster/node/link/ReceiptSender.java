@@ -80,8 +80,7 @@ final class ReceiptSender {
 
     private void onListed(Copy copy, TxnStepResult result) {
         ReceiptPage page = result.getReceipts();
-        // The leader of an earlier release responds with ABORTED, and has nothing to send.
-        if (result.getStatus() != TxnStepResult.Status.DONE && result.getStatus() != TxnStepResult.Status.ABORTED) {
+        if (result.getStatus() != TxnStepResult.Status.DONE) {
             onSent(copy, page, "receipts could not be read (" + result.getStatus() + ")");
         } else if (page.getRecordsCount() == 0) {
             onSent(copy, page, "");

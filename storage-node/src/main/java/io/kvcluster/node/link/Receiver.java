@@ -28,7 +28,6 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.txn.ReceiptPage;
 import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingLink;
 import java.util.ArrayList;
@@ -88,9 +87,8 @@ final class Receiver {
                         .map(record -> record.getKey().toByteArray())
                         .allMatch(key -> key.length <= Limits.KEY_BYTES
                                 && InternalKeys.ALL_RECEIPTS.contains(key, 0, key.length));
-        if (!valid || !running.hasRoom() || !services.canImportReceipts().getAsBoolean()) {
-            done.accept(
-                    refused(valid ? "the node is busy, or a member runs an older release" : "the page is malformed"));
+        if (!valid || !running.hasRoom()) {
+            done.accept(refused(valid ? "the node is busy" : "the page is malformed"));
             return;
         }
         long bytes = page.getSerializedSize();
@@ -135,7 +133,7 @@ final class Receiver {
         return request.getProbesCount() > 0 ? request.getProbesList() : request.getRecordsList();
     }
 
-    /** During a recopy, only rounds that were delivered after the loss count. Earlier releases set no epoch. */
+    /** During a recopy, only rounds that were delivered after the loss count. */
     private static List<LinkCheckpoint> checkpointsOf(ImportRequest request, Ring ring) {
         return request.getCheckpointsList().stream()
                 .filter(each -> !ring.link().isRecopying() || each.getRecoveryEpoch() == ring.recoveryEpoch())
@@ -254,11 +252,7 @@ final class Receiver {
         private List<Member> coordinators(Ring ring, int partition) {
             List<Member> reachable = new ArrayList<>();
             for (Member replica : ring.replicas(partition)) {
-                // Must: an earlier release would store a probe.
-                boolean supported = request.getProbesCount() == 0
-                        || services.isSelf(replica)
-                        || services.node().peers().protocol(replica.getStoreId()) >= PeerProtocol.LINK_LOSSES;
-                if (supported && services.isReachable(replica)) {
+                if (services.isReachable(replica)) {
                     reachable.add(services.isSelf(replica) ? 0 : reachable.size(), replica);
                 }
             }

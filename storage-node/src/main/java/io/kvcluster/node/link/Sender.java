@@ -86,14 +86,12 @@ final class Sender {
         return drainedEpochs.entrySet().stream()
                 .filter(each -> each.getValue() == ring.epoch())
                 .map(Map.Entry::getKey)
-                .filter(partition -> !needsReceipts(ring) || hasSentReceipts(ring, partition))
+                .filter(partition -> !needsReceipts() || hasSentReceipts(ring, partition))
                 .toList();
     }
 
-    private boolean needsReceipts(Ring ring) {
-        return link.isPrimary()
-                && services.transactions().mayHaveReceipts()
-                && connection.state(ring).remote().getImportsReceipts();
+    private boolean needsReceipts() {
+        return link.isPrimary() && services.transactions().mayHaveReceipts();
     }
 
     private boolean hasSentReceipts(Ring ring, int partition) {
@@ -105,7 +103,7 @@ final class Sender {
             receipts.close();
             receipts = null;
         }
-        if (connected && gossip.allQuiesced(ring) && needsReceipts(ring)) {
+        if (connected && gossip.allQuiesced(ring) && needsReceipts()) {
             receipts = receipts == null ? new ReceiptSender(services, calls, ring) : receipts;
             receipts.send(List.copyOf(drainedEpochs.keySet()));
         }

@@ -15,7 +15,6 @@ import io.kvcluster.proto.redis.RespLookup;
 import io.kvcluster.proto.redis.RespLookup.Table;
 import io.kvcluster.proto.redis.RespLookupResult;
 import io.kvcluster.proto.ring.Member;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 import java.util.Objects;
@@ -111,9 +110,8 @@ public final class Lookups {
                 ? List.of()
                 : ring.members().stream()
                         .map(Member::getStoreId)
-                        .filter(store -> !store.equals(node.storeId())
-                                && node.peers().isUpOrRelayed(store)
-                                && node.peers().protocol(store) >= PeerProtocol.REDIS)
+                        .filter(store ->
+                                !store.equals(node.storeId()) && node.peers().isUpOrRelayed(store))
                         .toList();
         if (peers.isEmpty()) {
             done.accept(Optional.empty());

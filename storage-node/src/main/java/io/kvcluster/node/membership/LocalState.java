@@ -1,7 +1,10 @@
 package io.kvcluster.node.membership;
 
+import com.google.common.collect.Comparators;
+import io.kvcluster.node.peer.DataInUse;
 import io.kvcluster.node.peer.LocalStoreInfo;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -17,7 +20,7 @@ public final class LocalState implements LocalStoreInfo {
     private final Readiness readiness;
     private final BooleanSupplier diskFull;
     private volatile long drainedEpoch;
-    private final AtomicInteger protocolMin = new AtomicInteger(1);
+    private final AtomicReference<DataInUse> dataInUse = new AtomicReference<>(DataInUse.LEADERLESS);
 
     /**
      * @param address this node's stable host name, as listed in the ring
@@ -48,14 +51,13 @@ public final class LocalState implements LocalStoreInfo {
         drainedEpoch = epoch;
     }
 
-    /** Raises the minimum protocol version. Peers that support only older versions are rejected from now on. */
-    public void requireProtocol(int minimum) {
-        protocolMin.accumulateAndGet(minimum, Math::max);
+    public void use(DataInUse data) {
+        dataInUse.accumulateAndGet(data, Comparators::max);
     }
 
     @Override
-    public int protocolMin() {
-        return protocolMin.get();
+    public DataInUse dataInUse() {
+        return Objects.requireNonNull(dataInUse.get());
     }
 
     @Override

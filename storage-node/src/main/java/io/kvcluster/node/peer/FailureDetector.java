@@ -4,7 +4,6 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.Heartbeat;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.ring.RingTable;
-import io.kvcluster.ring.PeerProtocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,18 +90,10 @@ final class FailureDetector {
     }
 
     private void sendHeartbeat(Peer peer, LinkSession session, PeerMessage common) {
-        long now = wiring.clock().nanos();
-        if (peer.protocol >= PeerProtocol.HEARTBEAT_ECHO) {
-            PeerMessage.Builder message = common.toBuilder();
-            peer.roundTrip.addTimes(message.getHeartbeatBuilder(), now);
-            links.routes().addTo(message.getHeartbeatBuilder(), peer);
-            session.offerSystem(message.build());
-        } else {
-            PeerMessage.Builder probe = RoundTrip.probe(now);
-            session.adaptToPeerProtocol(probe);
-            session.offerSystem(common);
-            session.offerSystem(probe.build());
-        }
+        PeerMessage.Builder message = common.toBuilder();
+        peer.roundTrip.addTimes(message.getHeartbeatBuilder(), wiring.clock().nanos());
+        links.routes().addTo(message.getHeartbeatBuilder(), peer);
+        session.offerSystem(message.build());
     }
 
     static PeerMessage buildHeartbeat(PeerContext wiring) {

@@ -96,7 +96,7 @@ final class FrameDispatcher {
                 continue;
             }
             if (isResponse(message)) {
-                addResponse(from, responses, message);
+                addResponse(responses, message);
                 continue;
             }
             switch (message.getBodyCase()) {
@@ -174,11 +174,7 @@ final class FrameDispatcher {
                         && message.getBodyCase() != BodyCase.BODY_NOT_SET);
     }
 
-    private void addResponse(Peer from, @Nullable List<PeerMessage>[] responses, PeerMessage response) {
-        if (RoundTrip.isProbe(response.getId())) {
-            links.runOnPeerLoop(() -> from.roundTrip.onProbeResponse(response.getId(), clock.nanos()));
-            return;
-        }
+    private void addResponse(@Nullable List<PeerMessage>[] responses, PeerMessage response) {
         int loop = PendingRequests.loopNumberOf(response.getId());
         if (loop >= pendingByLoop.length) {
             counters.messagesUnknown.increment();

@@ -3,7 +3,8 @@ package io.kvcluster.node.peer;
 import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.proto.ring.RingTable;
-import io.kvcluster.ring.PeerProtocol;
+import io.kvcluster.ring.ProtocolLevel;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Builds and validates the Hello message that each side sends first on a link. */
@@ -46,8 +47,8 @@ final class Handshake {
                 .setIncarnation(self.incarnation())
                 .setDurableLsn(self.durableLsn())
                 .setAddress(self.address())
-                .setProtocolMin(self.protocolMin())
-                .setProtocolMax(PeerProtocol.NEWEST)
+                .setProtocolMin(self.dataInUse().code)
+                .setProtocolMax(ProtocolLevel.NEWEST.version())
                 .setRingEpoch(ring == null ? 0 : ring.getEpoch())
                 .setRingHash(ring == null ? "" : ring.getHash())
                 .setExpectedStoreId(expectedStoreId)
@@ -60,22 +61,22 @@ final class Handshake {
      *
      * @param expectedStoreId the store that was dialled; empty on an accepted link
      */
-    static Verdict validate(Hello hello, LocalStoreInfo local, String expectedStoreId, Progress minimum) {
+    static Verdict validate(
+            Hello hello, LocalStoreInfo local, ProtocolLevel level, String expectedStoreId, Progress minimum) {
         if (hello.getLane() != Lane.FOREGROUND && hello.getLane() != Lane.BULK) {
             return rejected("Hello does not specify a valid lane");
         }
         if (!STORE_ID.matcher(hello.getStoreId()).matches()) {
             return rejected("storeId \"%s\" is not 16 lower-case hex digits", hello.getStoreId());
         }
-        if (hello.getProtocolMin() > PeerProtocol.NEWEST || hello.getProtocolMax() < local.protocolMin()) {
+        if (!new ProtocolLevel(hello.getProtocolMin()).admits(ProtocolLevel.NEWEST.version())) {
             return rejected(
-                    "no common protocol version: %3$s supports %1$d..%2$d, %6$s supports %4$d..%5$d; upgrade the older node",
-                    hello.getProtocolMin(),
-                    hello.getProtocolMax(),
-                    hello.getName(),
-                    local.protocolMin(),
-                    PeerProtocol.NEWEST,
-                    local.name());
+                    "%s needs peer protocol %d, but %s supports at most %d; upgrade the older node",
+                    hello.getName(), hello.getProtocolMin(), local.name(), ProtocolLevel.NEWEST.version());
+        }
+        Optional<String> outdated = protocolProblem(hello.getName(), hello.getProtocolMax(), level);
+        if (outdated.isPresent()) {
+            return new Verdict.Rejected(outdated.get());
         }
         if (hello.getStoreId().equals(local.storeId())) {
             return rejected("store %s (%s) dialled itself, or its volume was cloned", local.storeId(), hello.getName());
@@ -94,6 +95,19 @@ final class Handshake {
                     hello.getName(), hello.getClusterId(), local.name(), local.clusterId());
         }
         return validateProgress(hello.getStoreId(), hello.getIncarnation(), hello.getDurableLsn(), minimum);
+    }
+
+    static Optional<String> protocolProblem(String peer, int newestVersion, ProtocolLevel level) {
+        return level.admits(newestVersion)
+                ? Optional.empty()
+                : Optional.of("%s supports peer protocol %d, but the cluster needs %d; %s"
+                        .formatted(
+                                peer,
+                                newestVersion,
+                                level.version(),
+                                ProtocolLevel.OLDEST.admits(newestVersion)
+                                        ? "its upgrade has finished, so give that node the same release as the others"
+                                        : ProtocolLevel.UPGRADE_ROUTES));
     }
 
     private static boolean isMismatch(String expectedStoreId, String storeId) {

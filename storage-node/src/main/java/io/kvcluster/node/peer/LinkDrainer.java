@@ -28,7 +28,7 @@ final class LinkDrainer {
     /**
      * Announces this node's shutdown to all linked peers.
      *
-     * @param done runs when all links are closed, or after one second, because older releases ignore the announcement
+     * @param done runs when all links are closed, or after one second, because a peer may not receive the announcement
      */
     void announceShutdown(Runnable done) {
         onDrained = done;

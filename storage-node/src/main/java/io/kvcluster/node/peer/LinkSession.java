@@ -6,7 +6,6 @@ import io.kvcluster.proto.peer.Lane;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.Renewal;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +46,6 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
 
     private volatile @Nullable Peer peer;
     private volatile int frameBytes;
-    private volatile boolean legacyFormat;
     private volatile boolean helloDue;
     private volatile boolean closed;
     private volatile boolean closeRequested;
@@ -105,13 +103,6 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         return closed || closeRequested;
     }
 
-    /** Converts a request to the legacy format if the peer requires it. */
-    void adaptToPeerProtocol(PeerMessage.Builder request) {
-        if (legacyFormat) {
-            LegacyMessageFormat.copyHeaderToBody(request);
-        }
-    }
-
     /** After true, the caller must follow with {@link #onRequestEnded}. */
     boolean offerRequest(OutgoingMessage request) {
         if (closed || !memory.tryAddRequest(request.memoryBytes())) {
@@ -150,8 +141,7 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         }
         PeerMessage built = response.build();
         OutgoingMessage message = new OutgoingMessage(built);
-        Peer requester = peer;
-        if (requester != null && message.bytes > requester.maxMessageBytes()) {
+        if (message.bytes > Peer.MAX_MESSAGE_BYTES) {
             // Otherwise the peer would close the link and fail all its pending requests.
             message = new OutgoingMessage(PeerRejections.tooLarge(built));
         }
@@ -192,7 +182,6 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
         establishedNanos = nowNanos;
         lane = peerLane;
         frameBytes = bytes;
-        legacyFormat = established.protocol < PeerProtocol.HEADER_FIELDS;
         helloDue = !dialled;
         peer = established;
         link.wake();
@@ -298,7 +287,6 @@ final class LinkSession implements Transport.Listener<PeerFrame>, PeerRequestHan
                 }
                 PeerFrame.Builder frame = PeerFrame.newBuilder();
                 if (helloDue) {
-                    // Send the Hello in its own frame: older releases ignore messages in the frame of the first Hello.
                     helloDue = false;
                     frame.setHello(links.hello(this));
                 } else if (!outbox.drainTo(frame, frameBytes)) {

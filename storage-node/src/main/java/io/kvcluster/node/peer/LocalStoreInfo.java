@@ -1,7 +1,5 @@
 package io.kvcluster.node.peer;
 
-import io.kvcluster.ring.PeerProtocol;
-
 /** The local state that this store reports in Hellos and heartbeats. Thread-safe. */
 public interface LocalStoreInfo {
     /** Returns the pod name. */
@@ -12,9 +10,8 @@ public interface LocalStoreInfo {
 
     int incarnation();
 
-    /** Returns the oldest protocol version that this store accepts. */
-    default int protocolMin() {
-        return PeerProtocol.OLDEST;
+    default DataInUse dataInUse() {
+        return DataInUse.LEADERLESS;
     }
 
     /** Returns the cluster ID, or an empty string before the first ring. */

@@ -6,7 +6,6 @@ import io.kvcluster.node.peer.clock.ClockPeer;
 import io.kvcluster.node.peer.clock.ClockSkewMonitor;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.proto.peer.Lane;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -16,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** The state of one remote store. Owned by the peer loop; volatile fields may be read from any thread. */
 final class Peer implements ClockPeer {
     static final int FRAME_HEADER_BYTES = 32;
+
+    /** The maximum size of a foreground message. */
+    static final int MAX_MESSAGE_BYTES = Limits.PEER_MESSAGE_BYTES - FRAME_HEADER_BYTES;
 
     final String storeId;
     final LaneState foreground;
@@ -44,10 +46,10 @@ final class Peer implements ClockPeer {
     long ringEpochRequested;
 
     private final ClockSkewMonitor.Samples clockSamples = new ClockSkewMonitor.Samples();
-    /** The newest protocol version that both sides support; 0 before the first Hello. */
+    /** The newest protocol version that the peer supports; 0 before the first Hello. */
     volatile int protocol;
-    /** The oldest protocol version that the peer accepts. */
-    volatile int protocolMin;
+    /** The {@link DataInUse#code} in its last Hello. */
+    volatile int dataInUse;
 
     /** Whether a heartbeat has arrived. Until then, {@link #ready} and {@link #hasData} mean nothing. */
     volatile boolean hasReported;
@@ -92,12 +94,6 @@ final class Peer implements ClockPeer {
         this.foreground = new LaneState(Lane.FOREGROUND, foreground);
         this.bulk = new LaneState(Lane.BULK, bulk);
         this.sinceMillis = nowMillis;
-    }
-
-    /** Returns the maximum size in bytes of a foreground message to this peer. Thread-safe. */
-    int maxMessageBytes() {
-        int limit = protocol >= PeerProtocol.LARGE_MESSAGES ? Limits.PEER_MESSAGE_BYTES : Limits.PEER_FRAME_BYTES;
-        return limit - FRAME_HEADER_BYTES;
     }
 
     LaneState lane(Lane lane) {

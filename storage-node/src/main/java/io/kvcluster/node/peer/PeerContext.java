@@ -7,6 +7,8 @@ import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.proto.peer.PeerFrame;
+import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.ProtocolLevel;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -37,5 +39,9 @@ public record PeerContext(
             throw new IllegalArgumentException(
                     "the number of request loops must be 1.." + MAX_REQUEST_LOOPS + ": " + requestLoops.size());
         }
+    }
+
+    ProtocolLevel level() {
+        return rings.table() instanceof RingTable ring ? ProtocolLevel.of(ring) : ProtocolLevel.OLDEST;
     }
 }

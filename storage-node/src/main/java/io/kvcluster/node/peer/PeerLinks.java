@@ -6,8 +6,8 @@ import io.kvcluster.node.peer.clock.ClockSkewMonitor;
 import io.kvcluster.proto.peer.Heartbeat;
 import io.kvcluster.proto.peer.Hello;
 import io.kvcluster.proto.peer.Lane;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -171,7 +171,8 @@ final class PeerLinks {
     void onHello(LinkSession session, Hello hello) {
         pending.remove(session);
         Peer peer = peers.find(hello.getStoreId());
-        Verdict verdict = Handshake.validate(hello, wiring.self(), session.expectedStoreId, minimumProgress(peer));
+        Verdict verdict = Handshake.validate(
+                hello, wiring.self(), wiring.level(), session.expectedStoreId, minimumProgress(peer));
         switch (verdict) {
             case Verdict.Rejected(String reason) -> {
                 reject(session, reason);
@@ -274,8 +275,8 @@ final class PeerLinks {
 
     private void recordHello(Peer peer, Hello hello) {
         peer.clusterId = hello.getClusterId();
-        peer.protocol = Math.min(hello.getProtocolMax(), PeerProtocol.NEWEST);
-        peer.protocolMin = hello.getProtocolMin();
+        peer.protocol = hello.getProtocolMax();
+        peer.dataInUse = hello.getProtocolMin();
         peer.progress.update(
                 hello.getIncarnation(), hello.getDurableLsn(), wiring.clock().nanos());
         peer.ringEpoch = hello.getRingEpoch();
@@ -287,7 +288,7 @@ final class PeerLinks {
         if (session.isClosed()) {
             return;
         }
-        switch (Handshake.validate(hello, wiring.self(), peer.storeId, minimumProgress(peer))) {
+        switch (Handshake.validate(hello, wiring.self(), wiring.level(), peer.storeId, minimumProgress(peer))) {
             case Verdict.Rejected(String reason) -> reject(session, reason);
             case Verdict.Accepted() -> {
                 recordHello(peer, hello);
@@ -296,17 +297,21 @@ final class PeerLinks {
         }
     }
 
-    /**
-     * Applies a raised minimum protocol version: closes links to peers below it, and sends a new Hello to the others.
-     */
-    void enforceMinProtocol() {
+    void resendHellos() {
+        forEachLink((_, session) -> session.resendHello());
+    }
+
+    /** A member can return to the previous release just before a ring raises the level. */
+    void enforceLevel() {
+        forEachLink((peer, session) -> Handshake.protocolProblem(peer.name, peer.protocol, wiring.level())
+                .ifPresent(reason -> reject(session, reason)));
+    }
+
+    private void forEachLink(BiConsumer<Peer, LinkSession> action) {
         for (Peer peer : peers.all()) {
             for (LaneState lane : List.of(peer.foreground, peer.bulk)) {
-                LinkSession session = lane.established;
-                if (session != null && peer.protocol < wiring.self().protocolMin()) {
-                    reject(session, peer.name + " supports only protocol versions up to " + peer.protocol);
-                } else if (session != null) {
-                    session.resendHello();
+                if (lane.established instanceof LinkSession session) {
+                    action.accept(peer, session);
                 }
             }
         }

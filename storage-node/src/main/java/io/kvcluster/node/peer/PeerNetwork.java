@@ -57,13 +57,14 @@ public final class PeerNetwork implements Peers {
         List<PeerTarget> copy = List.copyOf(targets);
         wiring.loop().post(() -> {
             links.setTargets(copy);
+            links.enforceLevel();
             failureDetector.sendHeartbeats();
         });
     }
 
-    /** Closes links to peers that do not support this store's current minimum protocol version. Thread-safe. */
-    public void enforceMinProtocol() {
-        wiring.loop().post(links::enforceMinProtocol);
+    /** Call when the content of this store's Hello has changed. Thread-safe. */
+    public void resendHellos() {
+        wiring.loop().post(links::resendHellos);
     }
 
     /**
@@ -103,17 +104,12 @@ public final class PeerNetwork implements Peers {
                 && Relay.mayCarry(request.getBodyCase())
                 && request.getRelayedFrom().isEmpty()) {
             counters.requestsRelayed.increment();
-            table.send(
-                    route.session(),
-                    request.setRelayTo(storeId),
-                    route.relay().maxMessageBytes(),
-                    deadlineNanos,
-                    listener);
+            table.send(route.session(), request.setRelayTo(storeId), Peer.MAX_MESSAGE_BYTES, deadlineNanos, listener);
             request.clearRelayTo(); // the caller may send the builder to another store
         } else if (peer == null || session == null) {
             table.failNotSent(listener);
         } else {
-            table.send(session, request, peer.maxMessageBytes(), deadlineNanos, listener);
+            table.send(session, request, Peer.MAX_MESSAGE_BYTES, deadlineNanos, listener);
         }
     }
 
@@ -152,7 +148,7 @@ public final class PeerNetwork implements Peers {
         PeerMessage built = message.clearId().build();
         return peer != null
                 && session != null
-                && built.getSerializedSize() <= peer.maxMessageBytes()
+                && built.getSerializedSize() <= Peer.MAX_MESSAGE_BYTES
                 && session.offerOneWay(built);
     }
 
@@ -277,16 +273,9 @@ public final class PeerNetwork implements Peers {
     }
 
     @Override
-    public int protocol(String storeId) {
+    public boolean uses(String storeId, DataInUse data) {
         Peer peer = peers.find(storeId);
-        RelayRoutes.Route route = openRoute(peer);
-        return route != null ? route.protocol() : peer == null ? 0 : peer.protocol;
-    }
-
-    @Override
-    public boolean requiresProtocol(int protocol, String storeId) {
-        Peer peer = peers.find(storeId);
-        return peer != null && peer.protocolMin >= protocol;
+        return peer != null && peer.dataInUse >= data.code;
     }
 
     /** Returns a report for every peer, linked or not, ordered by store ID. Thread-safe. */

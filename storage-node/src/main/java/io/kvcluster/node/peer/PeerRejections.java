@@ -7,7 +7,6 @@ import io.kvcluster.proto.peer.ForwardAnswer;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.peer.PeerStatus;
-import io.kvcluster.proto.peer.ReadAnswer;
 import io.kvcluster.proto.peer.RingUpdate;
 import io.kvcluster.proto.ring.RingTable;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +62,7 @@ final class PeerRejections {
     }
 
     /**
-     * Builds a rejection in the same message format as the request.
+     * Builds a rejection.
      *
      * @param newer the newer ring to attach, or null
      */
@@ -71,9 +70,6 @@ final class PeerRejections {
         if (request.getBodyCase() == BodyCase.FORWARD_REQUEST) {
             // Only these two get here. Any other failure of a forwarded operation is returned as its outcome.
             return forward(request, reason == PeerStatus.PEER_OVERLOADED ? FORWARD_OVERLOADED : FORWARD_SKEWED);
-        }
-        if (request.getDeadlineMillis() == 0) {
-            return LegacyMessageFormat.refusal(request, reason, newer);
         }
         PeerMessage.Builder refusal =
                 PeerMessage.newBuilder().setId(request.getId()).setRefusal(reason);
@@ -86,11 +82,7 @@ final class PeerRejections {
     static PeerMessage tooLarge(PeerMessage response) {
         PeerMessage.Builder small = response.hasForwardAnswer()
                 ? forward(response, FORWARD_TOO_LARGE)
-                // The response held a record. Use the legacy format, because older releases have the smaller limit and
-                // all releases read it.
-                : PeerMessage.newBuilder()
-                        .setId(response.getId())
-                        .setReadAnswer(ReadAnswer.newBuilder().setStatus(PeerStatus.PEER_FAILED));
+                : PeerMessage.newBuilder().setId(response.getId()).setRefusal(PeerStatus.PEER_FAILED);
         return small.build();
     }
 
@@ -122,10 +114,6 @@ final class PeerRejections {
             case FORWARD_ANSWER ->
                 forward(response, response.getForwardAnswer().hasTxn() ? TXN_RESPONSE_DROPPED : FORWARD_OVERLOADED)
                         .build();
-            case READ_ANSWER ->
-                rejection
-                        .setReadAnswer(ReadAnswer.newBuilder().setStatus(PeerStatus.PEER_OVERLOADED))
-                        .build();
             default -> rejection.setRefusal(PeerStatus.PEER_OVERLOADED).build();
         };
     }
@@ -138,11 +126,25 @@ final class PeerRejections {
 
     /** Returns the rejection status, or OK for a successful response. */
     static PeerStatus status(PeerMessage response) {
-        return response.getRefusalValue() == 0 ? LegacyMessageFormat.status(response) : response.getRefusal();
+        return response.getRefusalValue() == 0 ? statusInBody(response) : response.getRefusal();
+    }
+
+    /** <b>Must</b>: the previous release rejects some reads in the body, which would otherwise count as "key absent". */
+    private static PeerStatus statusInBody(PeerMessage response) {
+        return switch (response.getBodyCase()) {
+            case VERSION_ANSWER -> response.getVersionAnswer().getStatus();
+            case READ_ANSWER -> response.getReadAnswer().getStatus();
+            case WRITE_ANSWER -> response.getWriteAnswer().getStatus();
+            case EXCHANGE_ANSWER -> response.getExchangeAnswer().getStatus();
+            case TREE_ANSWER -> response.getTreeAnswer().getStatus();
+            case BUCKET_ANSWER -> response.getBucketAnswer().getStatus();
+            case EXCHANGE_DONE_ANSWER -> response.getExchangeDoneAnswer().getStatus();
+            default -> PeerStatus.OK;
+        };
     }
 
     /** Returns the ring attached to a rejection, or the default instance if there is none. */
     static RingTable newerRing(PeerMessage refusal) {
-        return refusal.hasRingUpdate() ? refusal.getRingUpdate().getRing() : LegacyMessageFormat.newerRing(refusal);
+        return refusal.getRingUpdate().getRing();
     }
 }

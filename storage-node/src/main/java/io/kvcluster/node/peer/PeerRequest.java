@@ -53,14 +53,12 @@ public final class PeerRequest {
     }
 
     public int partition() {
-        return message.getDeadlineMillis() == 0 ? LegacyMessageFormat.partition(message) : message.getPartition();
+        return message.getPartition();
     }
 
     /** Returns how long the sender waits for a response, measured from the arrival of the request. */
     public long timeoutNanos() {
-        int headerMillis = message.getDeadlineMillis();
-        int millis = headerMillis == 0 ? LegacyMessageFormat.deadlineMillis(message) : headerMillis;
-        return Integer.toUnsignedLong(millis) * 1_000_000;
+        return Integer.toUnsignedLong(message.getDeadlineMillis()) * 1_000_000;
     }
 
     /** Sends the response. The caller sets only its body. */

@@ -128,11 +128,8 @@ public interface Peers {
      */
     long drainedEpoch(String storeId);
 
-    /** Returns the newest protocol version that both sides support, or 0 if it is not known yet. Thread-safe. */
-    int protocol(String storeId);
-
-    /** Returns true if the store's minimum protocol version is at least the given one. Thread-safe. */
-    default boolean requiresProtocol(int protocol, String storeId) {
+    /** Whether the store has announced this kind of data. Thread-safe. */
+    default boolean uses(String storeId, DataInUse data) {
         return false;
     }
 }

@@ -82,7 +82,6 @@ final class PendingRequests {
         sequence = (sequence + 1) & 0xFFFF_FFFFL;
         long id = firstIdOf(loopNumber) | (sequence << SLOT_BITS) | slot;
         request.setId(id).setDeadlineMillis((int) Math.clamp(remainingNanos / 1_000_000, 1, Integer.MAX_VALUE));
-        session.adaptToPeerProtocol(request);
         OutgoingMessage message = new OutgoingMessage(request.build());
         if (message.bytes > maxBytes || !session.offerRequest(message)) {
             releaseSlot(slot);

@@ -4,7 +4,6 @@ import io.kvcluster.node.peer.Handshake.Progress;
 import io.kvcluster.node.peer.Handshake.Verdict;
 import io.kvcluster.proto.peer.Heartbeat;
 import io.kvcluster.proto.peer.RelayOffer;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,10 +24,9 @@ final class RelayRoutes {
     /**
      * The way to a member through a relay.
      *
-     * @param session the link on which the offer arrived; a later one may lead to an older release
-     * @param protocol the destination's protocol version
+     * @param session the link on which the offer arrived
      */
-    record Route(Peer relay, LinkSession session, int protocol) {
+    record Route(Peer relay, LinkSession session) {
         /** Thread-safe. */
         boolean isOpen() {
             return relay.foreground.established == session;
@@ -87,7 +85,7 @@ final class RelayRoutes {
 
     /** Adds this node's unreachable members, and its offers for those of the peer. */
     void addTo(Heartbeat.Builder heartbeat, Peer to) {
-        if (!PeerProtocol.supportsRelays(to.protocol)) {
+        if (!wiring.level().hasRelays()) {
             return;
         }
         heartbeat.addAllUnreachable(unreachable);
@@ -97,7 +95,6 @@ final class RelayRoutes {
                 Progress progress = destination.progress.highest();
                 heartbeat.addRelayOffers(RelayOffer.newBuilder()
                         .setStoreId(store)
-                        .setProtocol(destination.protocol)
                         .setIncarnation(progress.incarnation())
                         .setDurableLsn(progress.durableLsn()));
             }
@@ -140,7 +137,7 @@ final class RelayRoutes {
     private boolean isUsable(Peer peer) {
         return hasWorkingLink(peer)
                 && !peer.isNonMember()
-                && PeerProtocol.supportsRelays(peer.protocol)
+                && wiring.level().hasRelays()
                 && !wiring.rings().isSeparatedFrom(peer.storeId);
     }
 
@@ -166,7 +163,7 @@ final class RelayRoutes {
             RelayOffer offer = relay.relaying.offers.get(destination.storeId);
             LinkSession session = relay.foreground.established;
             if (offer != null && session != null && isUsable(relay) && isAcceptable(destination, offer)) {
-                routes.add(new Route(relay, session, offer.getProtocol()));
+                routes.add(new Route(relay, session));
             }
         }
         return routes.stream()
@@ -179,9 +176,7 @@ final class RelayRoutes {
     /** <b>Must</b>: a store whose Hello this node would reject gets no requests through a relay either. */
     private boolean isAcceptable(Peer destination, RelayOffer offer) {
         Progress minimum = destination.minimumProgress(wiring.clock().nanos());
-        return offer.getProtocol() >= wiring.self().protocolMin()
-                && Handshake.validateProgress(
-                                destination.storeId, offer.getIncarnation(), offer.getDurableLsn(), minimum)
-                        instanceof Verdict.Accepted;
+        return Handshake.validateProgress(destination.storeId, offer.getIncarnation(), offer.getDurableLsn(), minimum)
+                instanceof Verdict.Accepted;
     }
 }

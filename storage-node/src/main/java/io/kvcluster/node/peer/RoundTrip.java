@@ -1,8 +1,6 @@
 package io.kvcluster.node.peer;
 
 import io.kvcluster.proto.peer.Heartbeat;
-import io.kvcluster.proto.peer.PeerMessage;
-import io.kvcluster.proto.peer.VersionQuestion;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
@@ -15,11 +13,6 @@ final class RoundTrip {
     private static final int WINDOW = 8;
 
     private static final long MAX_SAMPLE_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** A probe's ID has a loop number that no request loop has, followed by the low bits of its send time. */
-    private static final long PROBE_ID = PendingRequests.firstIdOf(PeerContext.MAX_REQUEST_LOOPS);
-
-    private static final long PROBE_TIME_MASK = PendingRequests.firstIdOf(1) - 1;
 
     private final long[] samples = new long[WINDOW];
     private int nextSample;
@@ -63,26 +56,6 @@ final class RoundTrip {
             lastEchoNanos = heartbeat.getEchoNanos();
             add(nowNanos - heartbeat.getEchoNanos() - heartbeat.getEchoDelayNanos());
         }
-    }
-
-    /**
-     * Builds a probe for a peer that does not echo heartbeats. It names a partition that does not exist, so every release
-     * rejects it on the transport thread.
-     */
-    static PeerMessage.Builder probe(long nowNanos) {
-        return PeerMessage.newBuilder()
-                .setId(PROBE_ID | (nowNanos & PROBE_TIME_MASK))
-                .setPartition(Integer.MAX_VALUE)
-                .setDeadlineMillis(1)
-                .setVersionQuestion(VersionQuestion.getDefaultInstance());
-    }
-
-    static boolean isProbe(long id) {
-        return (id & ~PROBE_TIME_MASK) == PROBE_ID;
-    }
-
-    void onProbeResponse(long id, long nowNanos) {
-        add((nowNanos - id) & PROBE_TIME_MASK);
     }
 
     private void add(long sampleNanos) {

@@ -28,11 +28,11 @@ final class TlsFailures {
         }
         if (has(causes, NotSslRecordException.class) || has(causes, ClosedChannelException.class)) {
             return Optional.of("TLS failed: the peer closed the connection or responded in plaintext; if it is running,"
-                    + " check that its image supports TLS and that its pod mounts the cluster's node Secret");
+                    + " check that its pod mounts the cluster's node Secret");
         }
         if (has(causes, SSLException.class) && !has(causes, SslHandshakeTimeoutException.class)) {
             return Optional.of("TLS failed: " + causes.getLast().getMessage()
-                    + "; check the clocks, that the peer's image supports TLS, and that both pods mount the cluster's"
+                    + "; check the clocks, and that both pods mount the cluster's"
                     + " current node Secret");
         }
         return Optional.empty();

@@ -19,7 +19,7 @@
  * <li>Register a handler in the {@link io.kvcluster.node.peer.RequestTable}. The handler must respond to or reject each
  * {@link io.kvcluster.node.peer.PeerRequest}.
  * <li>Send the request with {@link io.kvcluster.node.peer.Peers#sendRequest}. Older releases do not respond to unknown
- * requests, so check {@link io.kvcluster.node.peer.Peers#protocol} first.
+ * requests, so add a predicate to {@link io.kvcluster.ring.ProtocolLevel} and check it first.
  * </ol>
  */
 @NullMarked

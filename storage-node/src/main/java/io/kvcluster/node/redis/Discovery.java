@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * What stays the same between the runs of a program, and what the earlier ones have found (ADR 55).
  *
- * @param seed of random numbers; 0 from a node before peer protocol 17, which understands only the missing keys of {@link Notes}
+ * @param seed of random numbers; 0 for a program without scripts
  * @param timeMillis the result of TIME; 0 for the time of the run
  * @param keys are held although the scripts do not declare them
  * @param deferred maps the keys that are deleted after the transaction to whether they had a value

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the replies. A run that lacks a key or a listing has neither replies nor effects.
  */
 public final class Notes {
-    // The kind of a note is the version of its result. Earlier releases know only the first.
+    // The kind of a note is the version of its result.
     private static final int MISSING = 0;
     private static final int MISSING_TO_DELETE = 1;
     private static final int UNUSED = 2;
@@ -74,14 +74,10 @@ public final class Notes {
         return missing.isEmpty() && patterns.isEmpty();
     }
 
-    /** @param forEarlierRelease omits all but the missing keys */
-    List<Result> encode(boolean forEarlierRelease) {
+    List<Result> encode() {
         List<Result> results = new ArrayList<>();
         missing.forEach(
                 (key, onlyDeleted) -> results.add(note(onlyDeleted ? MISSING_TO_DELETE : MISSING, key.bytes())));
-        if (forEarlierRelease) {
-            return results;
-        }
         if (isComplete()) {
             deleted.forEach(key -> results.add(note(DELETED, key.bytes())));
         } else {

@@ -182,7 +182,7 @@ public final class RedisProgram implements Program {
     private TxnEvaluator.Evaluation withNotes(Workspace data, List<Transaction.Result> replies) {
         ScriptKeys keys = data.scripts();
         keys.notes.timeMillis = data.timeMillis();
-        List<Transaction.Result> notes = keys.notes.encode(discovery.seed() == 0);
+        List<Transaction.Result> notes = keys.notes.encode();
         if (!keys.notes.isComplete()) {
             return new TxnEvaluator.Succeeded(Map.of(), notes);
         }

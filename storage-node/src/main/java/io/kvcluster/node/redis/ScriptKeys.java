@@ -72,10 +72,6 @@ final class ScriptKeys {
         return held.containsKey(key);
     }
 
-    boolean canList() {
-        return discovery.seed() != 0;
-    }
-
     boolean hasListed() {
         return listed;
     }

@@ -86,8 +86,7 @@ public final class Scripts {
         if (command == null) {
             throw unsupported(Invocation.word(arguments.getFirst()));
         }
-        boolean lists = Set.of("keys", "scan").contains(command.name())
-                && data.scripts().canList();
+        boolean lists = Set.of("keys", "scan").contains(command.name());
         if (!lists && (!command.isPure() || command.isScript() || command.group() == RedisCommand.Group.TRANSACTIONS)) {
             throw unsupported(command.name() + " in script");
         }

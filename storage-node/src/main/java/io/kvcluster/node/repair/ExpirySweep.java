@@ -4,7 +4,6 @@ import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.replica.ExpiredValues;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Hlc;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.List;
 
@@ -46,7 +45,7 @@ final class ExpirySweep {
     private void continueAt(int first) {
         running = false;
         Ring ring = node.rings().get();
-        if (stopped || ring == null || partitions.isEmpty() || hasEarlierRelease(ring)) {
+        if (stopped || ring == null || partitions.isEmpty()) {
             return;
         }
         if (ring.isLoading() && !node.peers().isDiskFull(node.storeId())) {
@@ -87,12 +86,5 @@ final class ExpirySweep {
         long now = partitions.getFirst().replica().now();
         return Hlc.millis(
                 ring.members().size() == 1 ? now : Math.min(now, node.peers().majorityHlc()));
-    }
-
-    private boolean hasEarlierRelease(Ring ring) {
-        return ring.members().stream()
-                .filter(member -> !member.getDiskGone())
-                .mapToInt(member -> node.peers().protocol(member.getStoreId()))
-                .anyMatch(protocol -> protocol != 0 && protocol < PeerProtocol.EMPTIED_VALUES);
     }
 }

@@ -4,12 +4,10 @@ import io.kvcluster.node.peer.ByteRateLimiter;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.peer.PeerResponseListener;
-import io.kvcluster.node.peer.Peers;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.peer.PeerMessage;
-import io.kvcluster.ring.PeerProtocol;
 import io.kvcluster.ring.Ring;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -108,8 +106,7 @@ final class RepairClient {
     }
 
     boolean isReachable(String storeId) {
-        Peers peers = setup.node().peers();
-        return peers.isReachable(storeId) && peers.protocol(storeId) >= PeerProtocol.REPAIR;
+        return setup.node().peers().isReachable(storeId);
     }
 
     @Nullable Ring ring() {

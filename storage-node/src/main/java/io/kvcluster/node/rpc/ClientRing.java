@@ -12,7 +12,7 @@ public final class ClientRing {
      * recovery record nor the link with its loading and read-only states, so they are omitted unless requested. Then the hash covers the remaining fields.
      */
     public static RingTable of(RingTable ring, boolean includeRecovery, boolean includeLink) {
-        RingTable.Builder known = ring.toBuilder().clearSiblingCheck();
+        RingTable.Builder known = ring.toBuilder().clearSiblingCheck().clearProtocol();
         if (!includeLink) {
             known.clearLoading().clearLink().clearReadOnly();
         }

@@ -1,8 +1,6 @@
 package io.kvcluster.node.storage;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kvcluster.node.storage.log.LogEnd;
-import java.util.List;
 
 /**
  * The file that marks a graceful shutdown: the log ends exactly here. It is written last at shutdown and durably deleted
@@ -16,12 +14,6 @@ import java.util.List;
  */
 record CleanMarker(long coveredLsn, int segment, int end, int incarnation, int partitions, boolean forgot) {
     static final String NAME = "clean";
-
-    /** Earlier releases require this field. With an empty list, they rebuild their index. */
-    @JsonProperty(value = "indexes", access = JsonProperty.Access.READ_ONLY)
-    List<Object> indexes() {
-        return List.of();
-    }
 
     LogEnd logEnd() {
         return new LogEnd(coveredLsn, segment, end, forgot);

@@ -6,8 +6,7 @@ import io.kvcluster.node.storage.log.StoreException;
 import java.io.IOException;
 
 /**
- * Records in store.json that the node requires client authentication. The marker is a format version that releases
- * without authentication cannot read, because they would serve the data to any caller.
+ * Records in store.json that the node requires client authentication. The marker is format version 2 of that file.
  *
  * @see Store#saveClientAuthMarker
  */

@@ -335,13 +335,6 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             TxnEffects effects = evaluated == null
                     ? TxnEffects.of(txn, states, dot.hlc(), nowMillis, () -> false)
                     : evaluated.at(dot.hlc(), nowMillis);
-            Outcome.NotApplied unsupported =
-                    effects.writesTypes() ? term.context.typesObstacle().get() : null;
-            if (unsupported != null) {
-                abort();
-                callback.failed(unsupported);
-                return;
-            }
             if (!tryHold(effects)) {
                 return;
             }

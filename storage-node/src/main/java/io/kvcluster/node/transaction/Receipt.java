@@ -16,7 +16,6 @@ import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.node.wire.TxnCodec;
 import io.kvcluster.proto.txn.TxnReceipt;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -59,7 +58,7 @@ final class Receipt {
 
     /**
      * A library's random key belongs to no identity, because its client gains or loses one when authentication is turned on
-     * or off. Earlier releases know only the identity's receipt.
+     * or off. Stored receipts of release 1.0.0 and earlier can belong to the identity.
      */
     private static List<Key> keys(LeaderTerm term, Transaction.Idempotency request) {
         Key own = InternalKeys.receipt(term.partition, request);
@@ -67,7 +66,7 @@ final class Receipt {
             return List.of(own);
         }
         Key shared = InternalKeys.receipt(term.partition, request.as(request.key(), ""));
-        return term.context.groups().allSupport(PeerProtocol.CLAIMS) ? List.of(shared, own) : List.of(own, shared);
+        return List.of(shared, own);
     }
 
     private static boolean isUuid(String key) {

@@ -1,6 +1,5 @@
 package io.kvcluster.node.transaction;
 
-import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.consensus.KeyGate;
 import io.kvcluster.node.consensus.RaftGroups;
@@ -21,8 +20,6 @@ import io.kvcluster.proto.txn.TxnStepResult;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The entry point of this package: passes transactions and their steps to the current term of a partition's leader. */
 public final class Transactions implements TxnLeaders {
@@ -32,7 +29,6 @@ public final class Transactions implements TxnLeaders {
      * @param replicas indexed by partition
      * @param receiptMillis how long a receipt lasts
      * @param historyStartMillis requests from before this time may have been applied without a receipt in this cluster
-     * @param typesObstacle why the linked cluster could not store a hash or a set
      */
     public record Setup(
             NodeContext node,
@@ -41,8 +37,7 @@ public final class Transactions implements TxnLeaders {
             LongSupplier volumeBytes,
             long receiptMillis,
             LongSupplier historyStartMillis,
-            ScriptThreads scripts,
-            Supplier<Outcome.@Nullable NotApplied> typesObstacle) {
+            ScriptThreads scripts) {
         public Setup {
             replicas = List.copyOf(replicas);
         }
@@ -61,8 +56,7 @@ public final class Transactions implements TxnLeaders {
                 new ReceiptQuota(setup.replicas(), setup.volumeBytes()),
                 setup.receiptMillis(),
                 setup.historyStartMillis(),
-                setup.scripts(),
-                setup.typesObstacle());
+                setup.scripts());
     }
 
     public void serve(RequestTable table) {

@@ -97,10 +97,6 @@ record TxnEffects(
         return new TxnEffects(error, version == 0 ? 0 : laterVersion, results, later);
     }
 
-    boolean writesTypes() {
-        return writes.values().stream().anyMatch(write -> write.getValueTypeValue() != 0);
-    }
-
     TxnReceipt.Builder toReceipt() {
         return error == null
                 ? TxnReceipt.newBuilder().setResponse(TxnCodec.encode(version, results))

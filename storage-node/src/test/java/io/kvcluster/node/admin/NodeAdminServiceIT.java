@@ -156,17 +156,6 @@ class NodeAdminServiceIT {
     }
 
     @Test
-    void aMembersProtocolIsKeptWhenALaterPushOmitsIt() throws IOException {
-        keeper.open();
-        RingTable ring = first("a", "b", "c");
-        AddressHint hint = hint(storeId("b"), "127.0.0.2");
-        push(ring, hint.toBuilder().setProtocolMax(7).build());
-        push(ring, hint);
-        assertThat(book.protocol(storeId("b"))).isEqualTo(7);
-        assertThat(book.protocol(storeId("c"))).isZero();
-    }
-
-    @Test
     void invalidRequestsAreRefusedWithFieldAndValue() throws IOException {
         keeper.open();
         assertThat(node().pushRing(PushRingRequest.getDefaultInstance()).getMessage())

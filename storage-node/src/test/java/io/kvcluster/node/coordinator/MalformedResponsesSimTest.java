@@ -119,24 +119,25 @@ class MalformedResponsesSimTest {
         List<PeerMessage> questions = List.of(
                 PeerMessage.newBuilder()
                         .setId(1)
-                        .setVersionQuestion(VersionQuestion.newBuilder().setDeadlineMillis(1_000))
+                        .setDeadlineMillis(1_000)
+                        .setVersionQuestion(VersionQuestion.newBuilder())
                         .build(),
                 PeerMessage.newBuilder()
                         .setId(2)
-                        .setReadRequest(ReadRequest.newBuilder().setKey(tooLong).setDeadlineMillis(1_000))
+                        .setDeadlineMillis(1_000)
+                        .setReadRequest(ReadRequest.newBuilder().setKey(tooLong))
                         .build(),
                 PeerMessage.newBuilder()
                         .setId(3)
-                        .setWriteRequest(WriteRequest.newBuilder().setDeadlineMillis(1_000))
+                        .setDeadlineMillis(1_000)
+                        .setWriteRequest(WriteRequest.newBuilder())
                         .build());
         cluster.nodes
                 .getFirst()
                 .requests
                 .handle(cluster.nodes.get(1).storeIdText(), questions, answer -> answers.add(answer.build()));
         cluster.time.runUntil(() -> answers.size() == 3);
-        assertThat(answers.get(0).getVersionAnswer().getStatus()).isEqualTo(PeerStatus.PEER_FAILED);
-        assertThat(answers.get(1).getReadAnswer().getStatus()).isEqualTo(PeerStatus.PEER_FAILED);
-        assertThat(answers.get(2).getWriteAnswer().getStatus()).isEqualTo(PeerStatus.PEER_FAILED);
+        assertThat(answers).extracting(PeerMessage::getRefusal).containsOnly(PeerStatus.PEER_FAILED);
         assertThat(cluster.malformedReports).hasSize(3);
     }
 }

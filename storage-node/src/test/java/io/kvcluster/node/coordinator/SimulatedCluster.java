@@ -247,7 +247,7 @@ final class SimulatedCluster {
                             OperationSettings.DEFAULT,
                             custom,
                             MissedWrites.NONE,
-                            GroupLeaders.NONE,
+                            new NoGroups(),
                             TxnLeaders.NONE,
                             new NoLink()),
                     new CountingEvents("node-" + number));
@@ -415,11 +415,6 @@ final class SimulatedCluster {
         @Override
         public @Nullable String clockSkewReason() {
             return self.skewReason;
-        }
-
-        @Override
-        public int protocol(String storeId) {
-            return 2;
         }
 
         @Override

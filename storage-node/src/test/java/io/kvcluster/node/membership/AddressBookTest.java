@@ -44,7 +44,7 @@ class AddressBookTest {
     }
 
     private void hint(Map<String, String> hints) {
-        book.update(hints, Map.of());
+        book.update(hints);
         world.runForMillis(1);
     }
 
@@ -109,38 +109,23 @@ class AddressBookTest {
     }
 
     @Test
-    void protocolsSurviveARestartUntilTheirStoresLeave() throws IOException {
-        adopt("a", "b", "c");
-        book.update(Map.of(), Map.of(storeId("b"), 14, storeId("c"), 14));
-        book.update(Map.of(), Map.of(storeId("b"), 0, storeId("c"), 10));
+    void theProtocolsThatRelease1StoredAreRemoved() throws IOException {
+        book.update(Map.of(storeId("a"), "127.0.0.7", "protocol:" + storeId("b"), "17"));
         world.runForMillis(1);
 
         open();
         adopt("a", "b", "c");
-        assertThat(book.protocol(storeId("b"))).isEqualTo(14);
-        assertThat(book.protocol(storeId("c"))).isEqualTo(10);
 
-        adopt("a", "b", "d");
-        open();
-        assertThat(book.protocol(storeId("b"))).isEqualTo(14);
-        assertThat(book.protocol(storeId("c"))).isZero();
-    }
-
-    /** An earlier release reads the entry as the address of a store that has left, and removes it. */
-    @Test
-    void aProtocolIsStoredAsTextUnderAKeyThatIsNoStoreId() throws IOException {
-        book.update(Map.of(), Map.of(storeId("b"), 14));
-        world.runForMillis(1);
-        assertThat(directory.resolve("peers.json")).hasContent("{\"protocol:" + storeId("b") + "\":\"14\"}");
+        assertThat(book.ownAddress()).isEqualTo("127.0.0.7");
+        assertThat(directory.resolve("peers.json")).content().doesNotContain("protocol");
     }
 
     @Test
     void aFailedWriteIsRepeatedUntilItSucceeds() throws IOException {
         disk.failAt = 0;
-        book.update(Map.of(storeId("a"), "127.0.0.1"), Map.of());
-        book.update(Map.of(storeId("a"), "127.0.0.7"), Map.of(storeId("b"), 14));
+        book.update(Map.of(storeId("a"), "127.0.0.1"));
+        book.update(Map.of(storeId("a"), "127.0.0.7"));
         world.runForMillis(60_000);
-        assertThat(book.protocol(storeId("b"))).isEqualTo(14);
 
         disk.failAt = Integer.MAX_VALUE;
         world.runForMillis(60_000);
@@ -148,7 +133,6 @@ class AddressBookTest {
 
         open();
         assertThat(book.ownAddress()).isEqualTo("127.0.0.7");
-        assertThat(book.protocol(storeId("b"))).isEqualTo(14);
     }
 
     @Test

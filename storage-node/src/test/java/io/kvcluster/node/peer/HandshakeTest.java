@@ -183,10 +183,10 @@ class HandshakeTest {
     @Test
     void protocolsWithoutCommonVersionAreRefused() {
         assertThat(handshakeResult(hello().setProtocolMin(19).setProtocolMax(20)))
-                .contains("x supports 19..20", "1..18");
-        assertThat(handshakeResult(hello().setProtocolMin(0).setProtocolMax(0))).contains("no common protocol version");
-        assertThat(handshakeResult(hello().setProtocolMin(1).setProtocolMax(19)))
-                .isEqualTo("welcome");
+                .contains("x needs peer protocol 19", "at most 18");
+        assertThat(handshakeResult(hello().setProtocolMax(16)))
+                .contains("x supports peer protocol 16", "to 1.0.0 first", "spec.stopped");
+        assertThat(handshakeResult(hello().setProtocolMax(19))).isEqualTo("welcome");
     }
 
     @Test
@@ -341,7 +341,7 @@ class HandshakeTest {
                 .setStoreId("00000000000000ff")
                 .setIncarnation(1)
                 .setProtocolMin(1)
-                .setProtocolMax(1);
+                .setProtocolMax(17);
     }
 
     private static PeerFrame frame(Hello hello) {

@@ -172,7 +172,6 @@ class LinkRenewalTest {
         assertWorks();
     }
 
-    /** An older release ignores the field, and would start a new link on the connection. */
     @Test
     void aHelloWithoutTheRenewalIsNotAConfirmation() {
         start(1);

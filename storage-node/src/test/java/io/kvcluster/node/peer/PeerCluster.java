@@ -17,7 +17,7 @@ import io.kvcluster.proto.peer.PeerStatus;
 import io.kvcluster.proto.peer.ReadAnswer;
 import io.kvcluster.proto.peer.ReadRequest;
 import io.kvcluster.proto.ring.RingTable;
-import io.kvcluster.ring.PeerProtocol;
+import io.kvcluster.ring.ProtocolLevel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -353,7 +353,7 @@ public final class PeerCluster {
         final List<String> dialled = new ArrayList<>();
 
         /** The newest protocol version that the node's Hellos announce. */
-        int protocolMax = PeerProtocol.NEWEST;
+        int protocolMax = ProtocolLevel.NEWEST.version();
         /** Changes the node's Hellos before they are sent. */
         Consumer<Hello.Builder> editHello = _ -> {};
 

@@ -9,13 +9,10 @@ import io.kvcluster.node.CapturedLog;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.peer.PeerCluster.Node;
 import io.kvcluster.node.peer.PeerCluster.OutcomeRecorder;
-import io.kvcluster.node.seams.Transport;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.proto.peer.PeerMessage;
-import io.kvcluster.proto.peer.PeerStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -120,43 +117,6 @@ class PeerNetworkTest {
         assertThat(asked.outcomes).containsExactly("k");
     }
 
-    /** An older release sends other messages in the same frame as its Hello. */
-    @Test
-    void messagesInAHelloFrameAreHandled() {
-        assertThat(responsesToOlderRelease(read("k").setId(9)))
-                .contains(PeerCluster.responseTo(read("k").setId(9).build()).build());
-    }
-
-    /**
-     * An oversized response would make the older release close the link and lose all requests that are pending on it.
-     */
-    @Test
-    void aResponseTooLargeForAnOlderReleaseBecomesAFailure() {
-        String large = "k".repeat(Limits.PEER_FRAME_BYTES - 20);
-        assertThat(responsesToOlderRelease(read(large).setId(9)))
-                .filteredOn(message -> message.getId() == 9)
-                .singleElement()
-                .satisfies(
-                        answer -> assertThat(answer.getReadAnswer().getStatus()).isEqualTo(PeerStatus.PEER_FAILED));
-    }
-
-    /** An older release reads the partition and deadline only from the request body. */
-    @Test
-    void requestsToAnOlderReleaseUseItsFormat() {
-        List<PeerFrame> received = new ArrayList<>();
-        Node asks = linkWithOlderRelease(received);
-        received.clear();
-        asks.request("a", read("k").setPartition(5), 0, 1_000);
-        cluster.world.runForMillis(50);
-        assertThat(messages(received))
-                .filteredOn(PeerMessage::hasReadRequest)
-                .singleElement()
-                .satisfies(request -> {
-                    assertThat(request.getReadRequest().getPartition()).isEqualTo(5);
-                    assertThat(request.getReadRequest().getDeadlineMillis()).isBetween(900, 1_000);
-                });
-    }
-
     @Test
     void aRequestCarriesPartitionAndDeadlineOnlyInItsHeader() {
         cluster.start("a", "b").awaitLinked();
@@ -169,52 +129,10 @@ class PeerNetworkTest {
         });
     }
 
-    private List<PeerMessage> responsesToOlderRelease(PeerMessage.Builder question) {
-        List<PeerFrame> received = new ArrayList<>();
-        linkWithOlderRelease(received, question);
-        return messages(received);
-    }
-
     private static List<PeerMessage> messages(List<PeerFrame> frames) {
         return frames.stream()
                 .flatMap(frame -> frame.getMessagesList().stream())
                 .toList();
-    }
-
-    /** @param asked requests that the older release sends with its Hello */
-    private Node linkWithOlderRelease(List<PeerFrame> received, PeerMessage.Builder... asked) {
-        Node dials = cluster.startNode("b", "b", 1);
-        cluster.network.join("a").accept(link -> new Transport.Listener<>() {
-            @Override
-            public void opened(Transport.Link<PeerFrame> opened) {}
-
-            @Override
-            public void received(PeerFrame frame) {
-                if (frame.hasHello()) {
-                    link.send(PeerFrame.newBuilder()
-                            .setHello(frame.getHello().toBuilder()
-                                    .setProtocolMax(2)
-                                    .setName("a")
-                                    .setStoreId(storeIdOf("a"))
-                                    .setAddress("a")
-                                    .clearExpectedStoreId())
-                            .addAllMessages(Stream.of(asked)
-                                    .map(PeerMessage.Builder::build)
-                                    .toList())
-                            .build());
-                }
-                received.add(frame);
-            }
-
-            @Override
-            public void ready() {}
-
-            @Override
-            public void closed(String why) {}
-        });
-        dials.peerNetwork.setTargets(List.of(new PeerTarget(storeIdOf("a"), "a", List.of("a"), 1)));
-        cluster.world.runForMillis(50);
-        return dials;
     }
 
     @Test

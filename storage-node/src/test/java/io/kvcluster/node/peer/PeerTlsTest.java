@@ -115,7 +115,7 @@ class PeerTlsTest {
             GrpcNode a = node("a", VOLUME);
             a.peerNetwork.setTargets(
                     List.of(new PeerTarget(PeerCluster.storeIdOf("b"), "b", List.of("127.0.0.1:" + old.getPort()), 1)));
-            assertNoLink(a, "image supports TLS");
+            assertNoLink(a, "cluster's");
         } finally {
             old.shutdownNow();
         }

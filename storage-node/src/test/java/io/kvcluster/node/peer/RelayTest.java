@@ -1,5 +1,7 @@
 package io.kvcluster.node.peer;
 
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,8 +13,10 @@ import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.peer.PeerStatus;
+import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
+import io.kvcluster.ring.ProtocolLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Node a sends requests to b, and c can relay them. */
 class RelayTest {
     private static final String RESPONSE = "";
+    private static final RingTable RING = RingTable.newBuilder().setProtocol(ProtocolLevel.NEWEST.toField()).build();
     private static final long DETECTION_MILLIS = 3_000;
 
     private final PeerCluster cluster = new PeerCluster(1).start("a", "b", "c");
@@ -33,6 +38,11 @@ class RelayTest {
     private final List<PeerRequest> served = new ArrayList<>();
     private Consumer<PeerRequest> service =
             request -> request.respond(PeerMessage.newBuilder().setTxnStepResponse(TxnStepResult.getDefaultInstance()));
+
+    @BeforeEach
+    void raiseLevel() {
+        Stream.of(a, b, c).forEach(node -> node.ring = RING);
+    }
 
     private MemoryBudget serve(Node node) {
         MemoryBudget memory = TestMemory.ample();
@@ -46,6 +56,20 @@ class RelayTest {
         });
         node.handler = table;
         return memory;
+    }
+
+    @Test
+    void aRingThatRaisesTheLevelEndsTheLinksToThePreviousRelease() {
+        Stream.of(a, b, c).forEach(node -> node.ring = null);
+        b.tap.protocolMax = ProtocolLevel.OLDEST.version();
+        cluster.awaitLinked();
+
+        a.ring = RING;
+        cluster.linkAll();
+        cluster.world.runForMillis(DETECTION_MILLIS);
+
+        assertThat(a.isLinkedWith(b)).isFalse();
+        assertThat(a.isLinkedWith(c)).isTrue();
     }
 
     private void breakLink() {
@@ -179,12 +203,11 @@ class RelayTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a", "b", "c"})
-    void anEarlierReleaseTakesNoPart(String earlier) {
-        cluster.get(earlier).tap.protocolMax = 17;
+    @ValueSource(strings = {"a", "c"})
+    void nothingIsRelayedUntilTheRingHasTheLevel(String member) {
+        cluster.get(member).ring = null;
         breakLink();
         cluster.world.runForMillis(2_000);
-
         assertThat(outcomes(send())).containsExactly("NOT_SENT");
     }
 
@@ -206,6 +229,8 @@ class RelayTest {
         Node restored = cluster.startNode("b", "b", 2);
         restored.durableLsn = 50;
         Node relay = cluster.startNode("c", "c", 2);
+        restored.ring = RING;
+        relay.ring = RING;
         cluster.linkAll();
         cluster.world.runForMillis(10_000);
 

@@ -11,6 +11,7 @@ import io.kvcluster.proto.peer.KeysQuestion;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.peer.PeerStatus;
+import io.kvcluster.proto.peer.ReadAnswer;
 import io.kvcluster.proto.peer.ReadRequest;
 import io.kvcluster.proto.peer.WriteRequest;
 import io.kvcluster.proto.ring.Defaults;
@@ -108,15 +109,6 @@ class RequestTableTest {
     }
 
     @Test
-    void readsPartitionAndDeadlineFromTheBodyForAnOlderRelease() {
-        receive(read(0).clearPartition()
-                .clearDeadlineMillis()
-                .setReadRequest(ReadRequest.newBuilder().setPartition(5).setDeadlineMillis(10)));
-        world.runForMillis(1);
-        assertThat(served).containsExactly("5 core-1");
-    }
-
-    @Test
     void anOutOfRangePartitionIsRefused() {
         receive(read(PARTITIONS), read(-1));
         assertThat(responses).hasSize(2);
@@ -182,16 +174,13 @@ class RequestTableTest {
         assertThat(PeerRejections.newerRing(refusal)).isEqualTo(ring.table());
     }
 
-    /** An older release reads the status and the ring from the response body that matches its request. */
     @Test
-    void refusalsToAnOlderReleaseUseItsFormat() {
-        PeerMessage earlier = read(0).clearDeadlineMillis().build();
-        PeerMessage refusal = PeerRejections.of(earlier, PeerStatus.PEER_WRONG_EPOCH, ring.table())
+    void aReadThatRelease1RefusesInItsBodyIsNoSuccess() {
+        PeerMessage refusal = PeerMessage.newBuilder()
+                .setReadAnswer(ReadAnswer.newBuilder().setStatus(PeerStatus.PEER_OVERLOADED))
                 .build();
-        assertThat(refusal.getReadAnswer().getStatus()).isEqualTo(PeerStatus.PEER_WRONG_EPOCH);
-        assertThat(refusal.getReadAnswer().getRing()).isEqualTo(ring.table());
-        assertThat(PeerRejections.status(refusal)).isEqualTo(PeerStatus.PEER_WRONG_EPOCH);
-        assertThat(PeerRejections.newerRing(refusal)).isEqualTo(ring.table());
+
+        assertThat(PeerRejections.status(refusal)).isEqualTo(PeerStatus.PEER_OVERLOADED);
     }
 
     /** Nodes use this rule to distinguish responses from requests. */

@@ -3,13 +3,9 @@ package io.kvcluster.node.peer;
 import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.peer.Heartbeat;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RoundTripTest {
     private static final long MILLIS = 1_000_000;
@@ -89,26 +85,6 @@ class RoundTripTest {
         assertThat(before.getEchoNanos()).isEqualTo(7);
         assertThat(before.getEchoDelayNanos()).isEqualTo(30);
         assertThat(after.getEchoNanos()).isZero();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {3, 9})
-    void aPeerOfAnOlderReleaseIsMeasuredWithProbes(int protocol) {
-        cluster.start("a", "b");
-        PeerCluster.Node old = cluster.get("b");
-        old.tap.protocolMax = protocol;
-        // Without a ring or any service, the table responds only if it rejects the probe immediately.
-        NodeContext context = new NodeContext(
-                old.storeId, old.clock, () -> null, List.copyOf(old.coreLoops), old.peerNetwork, TestMemory.ample());
-        old.handler = new RequestTable(new RequestTable.Setup(context, 8, () -> {}));
-        cluster.awaitLinked();
-
-        setRoundTrip(50);
-
-        assertThat(cluster.get("a").peerNetwork.protocol(old.storeId)).isEqualTo(protocol);
-        assertRoundTrip("a", "b", 50);
-        assertThat(cluster.get("a").peerNetwork.counters().messagesUnknown.sum())
-                .isZero();
     }
 
     private void setRoundTrip(long millis) {

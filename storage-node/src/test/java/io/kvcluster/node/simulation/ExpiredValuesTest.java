@@ -6,7 +6,6 @@ import static io.kvcluster.node.simulation.StrongScript.applied;
 import static io.kvcluster.node.simulation.StrongScript.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -153,19 +152,6 @@ class ExpiredValuesTest {
         cluster.runForMillis(5_000);
 
         assertThat(cluster.replica(fast).record(cluster.key).valueBytes()).isEqualTo(VALUE.length());
-    }
-
-    @Test
-    @Tag("tier2")
-    void waitsForMembersOfAnEarlierRelease() {
-        KeyRecord stored = PlantedFault.ANNOUNCE_PROTOCOL_10.apply(() -> {
-            WatchScript cluster = new WatchScript();
-            cluster.putWithTtl(cluster.key, VALUE, TTL_MILLIS, ConsistencyLevel.ALL);
-            cluster.runForMillis(UNTIL_EMPTIED_MILLIS);
-            return cluster.replica(cluster.replicas.getFirst()).record(cluster.key);
-        });
-
-        assertThat(stored.valueBytes()).isEqualTo(VALUE.length());
     }
 
     @Test

@@ -5,7 +5,6 @@ import static io.kvcluster.node.simulation.StrongScript.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
@@ -69,13 +68,6 @@ class IdleGroupsTest {
         assertThat(raftMessages(idle()))
                 .containsOnly(BodyCase.GROUP_HEARTBEATS)
                 .hasSizeBetween(BATCHES - 6, BATCHES + 6);
-    }
-
-    @Test
-    @Tag("tier2")
-    void membersOfAnEarlierReleaseGetNoBatches() {
-        assertThat(PlantedFault.ANNOUNCE_PROTOCOL_13.apply(() -> raftMessages(idle())))
-                .containsOnly(BodyCase.GROUP_MESSAGE);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.CopyProof;
+import io.kvcluster.ring.change.GroupReport;
 import io.kvcluster.ring.change.RingChange;
 import io.kvcluster.ring.change.StoreReport;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ enum MoveFault {
                     copies.add(new CopyProof(p, ring.copyEpoch(p), true, all, all));
                 }
             }
-            return with(report, report.epoch(), copies);
+            return with(ring, report, report.epoch(), copies);
         }
 
         @Override
@@ -90,7 +91,7 @@ enum MoveFault {
     SKIP_BARRIER {
         @Override
         StoreReport falsified(Ring ring, StoreReport report) {
-            return with(report, Long.MAX_VALUE, report.copies());
+            return with(ring, report, Long.MAX_VALUE, report.copies());
         }
     },
     WRITE_BACK_TO_ONE_SET(PlantedFault.WRITE_BACK_TO_SOURCE_ONLY),
@@ -109,7 +110,7 @@ enum MoveFault {
     LEAVE_A_GROUP_BEHIND {
         @Override
         StoreReport falsified(Ring ring, StoreReport report) {
-            return with(report, report.epoch(), report.copies());
+            return with(ring, report, report.epoch(), report.copies());
         }
     },
     FENCE_THE_OLD_SET_ONLY(PlantedFault.FENCE_SOURCE_ONLY),
@@ -162,7 +163,8 @@ enum MoveFault {
         return MovingSimulation.run(MovingSimulation.plan(seed).withPolicy(policy), this, false);
     }
 
-    private static StoreReport with(StoreReport report, long epoch, List<CopyProof> copies) {
+    /** Also claims that each Raft group has committed. */
+    private static StoreReport with(Ring ring, StoreReport report, long epoch, List<CopyProof> copies) {
         return new StoreReport(
                 report.storeId(),
                 report.incarnation(),
@@ -171,6 +173,9 @@ enum MoveFault {
                 report.suspectPartitions(),
                 report.diskFreeBytes(),
                 report.logBytes(),
-                copies);
+                copies,
+                ring.moving().stream()
+                        .map(partition -> new GroupReport(partition, ring.changedEpoch(partition), false))
+                        .toList());
     }
 }

@@ -285,10 +285,10 @@ final class MovingOperator {
                         Long.MAX_VALUE,
                         1,
                         moves.copies().stream().map(MovingOperator::proof).toList(),
-                        Optional.of(moves.groups().stream()
+                        moves.groups().stream()
                                 .map(group -> new GroupReport(
                                         group.getPartition(), group.getChangedEpoch(), group.getWaits()))
-                                .toList())));
+                                .toList()));
         if (its == null || its.partitionsOf(storeId).isEmpty()) {
             namesThatOwnedNothing.add(machine.name);
         }

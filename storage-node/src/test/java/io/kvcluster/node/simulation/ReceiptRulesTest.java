@@ -11,24 +11,22 @@ import static io.kvcluster.node.simulation.TxnRulesTest.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.NodeCore;
-import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.peer.DataInUse;
 import io.kvcluster.node.version.Actor;
 import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.Sibling;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts for the rules of receipts and of internal records in general. {@link TxnFaultsTest} removes each rule. */
@@ -160,7 +158,7 @@ class ReceiptRulesTest {
     }
 
     @Test
-    void onlyAnInternalRecordEndsDowngrades() {
+    void onlyAnInternalRecordIsAnnouncedAsOne() {
         committed(run(txn(add(strong.key, 1))));
         strong.runForMillis(3_000);
         assertThat(strong.replicas())
@@ -177,25 +175,7 @@ class ReceiptRulesTest {
                     .identity()
                     .storeIdText();
             assertThat(core.store().hasInternalRecords()).isTrue();
-            assertThat(core.peers().requiresProtocol(PeerProtocol.INTERNAL_RECORDS, peer))
-                    .isTrue();
+            assertThat(core.peers().uses(peer, DataInUse.INTERNAL_RECORDS)).isTrue();
         });
-    }
-
-    @Test
-    @Tag("tier2")
-    @Tag("transaction")
-    void noInternalRecordIsWrittenWhileAMemberRunsAnEarlierRelease() {
-        PlantedFault.ANNOUNCE_PROTOCOL_10.apply(() -> {
-            LinkScript.restart(strong.script);
-            strong.script.electLeaders();
-            refused(run(increment), Reason.NOT_BUILT);
-            refused(run(txn(add(strong.key, 1), add(Key.of("second"), 1))), Reason.NOT_BUILT);
-            return null;
-        });
-        LinkScript.restart(strong.script);
-        strong.script.electLeaders();
-
-        assertThat(counter(run(increment))).isOne();
     }
 }

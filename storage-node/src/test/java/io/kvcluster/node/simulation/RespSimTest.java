@@ -8,17 +8,16 @@ import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.backup.BackupEvents;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.peer.DataInUse;
 import io.kvcluster.node.redis.RedisSettings;
 import io.kvcluster.node.rpc.resp.MemoryConnection;
 import io.kvcluster.node.seams.MemoryArchive;
 import io.kvcluster.node.seams.SimClock;
 import io.kvcluster.proto.link.LinkStatus;
-import io.kvcluster.ring.PeerProtocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Redis clients on simulated clusters: with crashes and moves, earlier releases, backups and links. */
+/** Redis clients on simulated clusters: with crashes and moves, backups and links. */
 class RespSimTest extends RespScript {
     private static final String ADD = "EVAL \"return redis.call('incrby', KEYS[1], 1)\" 1 ";
 
@@ -246,22 +245,6 @@ class RespSimTest extends RespScript {
     }
 
     @Test
-    @Tag("tier2")
-    void onlyReadsAndPlainSetWorkWhileAMemberRunsAnEarlierRelease() {
-        MoveScript script = start(3, NodeSetup.DEFAULT);
-        PlantedFault.ANNOUNCE_PROTOCOL_13.apply(() -> {
-            restart(script);
-            assertThat(run(script, "SET a 1", "GET a")).containsExactly("OK", "1");
-            assertThat(run(script, each(20, i -> "SET k" + i + " 1"))).containsOnly("OK");
-            assertThat(List.of("INCR a", "HSET h f v"))
-                    .allMatch(command -> run(script, command).getFirst().startsWith("-TRYAGAIN NOT_BUILT"));
-            return null;
-        });
-        restart(script);
-        assertThat(run(script, "INCR a")).containsExactly("2");
-    }
-
-    @Test
     void aRestartedNodeRetriesUntilItKnowsTheReleasesOfItsPeers() {
         MoveScript script = start(3, NodeSetup.DEFAULT);
         SimMachine restarted = LinkScript.first(script);
@@ -283,9 +266,6 @@ class RespSimTest extends RespScript {
         MoveScript script = start(3, NodeSetup.DEFAULT);
         SimMachine absent = script.cluster.machines.getLast();
         List<SimMachine> majority = script.othersThan(absent);
-        Map<String, Integer> reported =
-                Map.of(StrongScript.core(absent).store().identity().storeIdText(), PeerProtocol.REDIS);
-        majority.forEach(each -> StrongScript.core(each).addresses().update(Map.of(), reported));
         assertThat(run(script, "INCR a")).containsExactly("1");
 
         absent.takeOffline();
@@ -295,7 +275,7 @@ class RespSimTest extends RespScript {
     }
 
     @Test
-    void onlyAHashOrASetEndsDowngrades() {
+    void onlyAHashOrASetIsAnnouncedAsOne() {
         MoveScript script = start(3, NodeSetup.DEFAULT);
         run(script, "INCR a", "MSET b 1 c 1");
         script.cluster.world.runForMillis(1_000);
@@ -310,7 +290,7 @@ class RespSimTest extends RespScript {
                 .storeIdText();
         assertThat(script.cluster.machines)
                 .allMatch(machine -> StrongScript.core(machine).store().hasTypedRecords());
-        assertThat(StrongScript.core(LinkScript.first(script)).peers().requiresProtocol(PeerProtocol.REDIS, peer))
+        assertThat(StrongScript.core(LinkScript.first(script)).peers().uses(peer, DataInUse.TYPES))
                 .isTrue();
         assertThat(run(script, "SMEMBERS s", "SCAN 0 TYPE set")).containsExactly("[m]", "[0, [s]]");
     }
@@ -397,25 +377,17 @@ class RespSimTest extends RespScript {
     @Test
     @Tag("tier2")
     @Tag("link")
-    void typesAndALinkToAnEarlierReleaseExcludeEachOther() {
+    void aLinkRefusesAClusterThatIsOlderThanThePreviousRelease() {
         LinkScript link = LinkScript.linked(3, 1, List.of());
         Supplier<LinkStatus> status = () ->
                 StrongScript.core(LinkScript.first(link.east)).links().status().orElseThrow();
-        PlantedFault.LINK_OMITS_TYPES.apply(() -> {
+        PlantedFault.LINK_IS_OLDER.apply(() -> {
             link.runForMillis(3_000);
-            assertThat(run(link.east, "INCR a")).containsExactly("1");
-            assertThat(run(link.east, "SADD s m").getFirst())
-                    .startsWith("-TRYAGAIN NOT_BUILT")
-                    .contains("linked cluster");
+            assertThat(status.get().getConnection()).isEqualTo(LinkStatus.Connection.REFUSED);
+            assertThat(status.get().getMessage()).contains("older than 1.0.0");
             return null;
         });
         link.runForMillis(3_000);
-        assertThat(run(link.east, "SADD s m")).containsExactly("1");
-        PlantedFault.LINK_OMITS_TYPES.apply(() -> {
-            link.runForMillis(3_000);
-            assertThat(status.get().getConnection()).isEqualTo(LinkStatus.Connection.REFUSED);
-            assertThat(status.get().getMessage()).contains("hashes or sets");
-            return null;
-        });
+        assertThat(status.get().getConnection()).isEqualTo(LinkStatus.Connection.CONNECTED);
     }
 }

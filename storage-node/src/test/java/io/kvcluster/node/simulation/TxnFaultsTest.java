@@ -193,7 +193,7 @@ class TxnFaultsTest {
                         OUTCOME),
                 fault(
                         PlantedFault.ENTRY_KEEPS_SEGMENT_FORMAT,
-                        () -> new ReceiptRulesTest().onlyAnInternalRecordEndsDowngrades(),
+                        () -> new ReceiptRulesTest().onlyAnInternalRecordIsAnnouncedAsOne(),
                         STORED),
                 fault(
                         PlantedFault.ARCHIVE_OMITS_ENTRIES,

@@ -5,7 +5,6 @@ import static io.kvcluster.node.simulation.StrongScript.refused;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.PlantedFault;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts for the rules of transactions. {@link TxnFaultsTest} removes each rule. */
@@ -197,19 +195,6 @@ class TxnRulesTest {
 
         assertThat(LinkScript.records(link.west, LinkScript.KEY)).anyMatch(record -> record.valueBytes() == 1);
         refused(link.west.outcome(west, increment(west, LinkScript.KEY)), Reason.READ_ONLY);
-    }
-
-    @Test
-    @Tag("tier2")
-    @Tag("transaction")
-    void aLeaderOfAnEarlierReleaseReceivesNoTransaction() {
-        Outcome outcome = PlantedFault.ANNOUNCE_PROTOCOL_10.apply(() -> {
-            StrongScript strong = withCounter("5");
-            SimMachine follower = strong.followers().getFirst();
-            return strong.script.outcome(follower, increment(follower, strong.key));
-        });
-
-        refused(outcome, Reason.NOT_BUILT);
     }
 
     private static StrongScript withCounter(String value) {

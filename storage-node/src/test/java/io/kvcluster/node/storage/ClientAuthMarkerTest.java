@@ -7,7 +7,6 @@ import io.kvcluster.node.seams.Disk;
 import io.kvcluster.node.seams.SimulatedDisk;
 import io.kvcluster.node.storage.StoreFiles.StoreFile;
 import io.kvcluster.node.storage.log.SmallFile;
-import io.kvcluster.node.storage.log.StoreException;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.SplittableRandom;
@@ -17,25 +16,18 @@ import org.junit.jupiter.api.Test;
 class ClientAuthMarkerTest {
     private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(3));
 
-    /** Releases without authentication read store.json with this call. */
-    private static void readAsEarlierRelease(Disk disk) throws IOException, StoreException {
-        assertThat(SmallFile.read(disk, StoreFiles.STORE, StoreFile.class, 1)).isPresent();
-    }
-
     @Test
-    void earlierReleasesRefuseTheStoreUntilTheMarkerIsCleared() throws Exception {
+    void clearingTheMarkerRestoresTheFile() throws Exception {
         assertThat(ClientAuthMarker.isSet(disk)).isFalse();
         SimulatedStore node = SimulatedStore.openReady(disk);
         byte[] original = disk.content(StoreFiles.STORE);
 
         node.store.saveClientAuthMarker(true);
         assertThat(ClientAuthMarker.isSet(disk)).isTrue();
-        assertThatThrownBy(() -> readAsEarlierRelease(disk)).hasMessageContaining("store.json has format version 2");
 
         node.store.saveClientAuthMarker(false);
         assertThat(ClientAuthMarker.isSet(disk)).isFalse();
         assertThat(disk.content(StoreFiles.STORE)).isEqualTo(original);
-        readAsEarlierRelease(disk);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.kvcluster.client.cli.undo;
 
 import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.Archives;
-import io.kvcluster.client.ClientReason;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.client.cli.common.Units;
@@ -10,7 +9,6 @@ import io.kvcluster.proto.archive.ArchivePage;
 import io.kvcluster.proto.archive.ArchivedRecord;
 import io.kvcluster.proto.archive.ReadArchiveRequest;
 import io.kvcluster.proto.archive.ReadArchiveResponse;
-import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.ring.Member;
 import java.io.IOException;
 import java.time.Duration;
@@ -100,10 +98,6 @@ final class ArchiveReader {
         return switch (archives.read(storeId, request).join()) {
             case KvClient.Answer.Got(ReadArchiveResponse response) -> response;
             case KvClient.Answer.Failed(String reason, String message) -> {
-                if (reason.equals(ClientReason.PROTOCOL.name()) || reason.equals(Reason.INVALID_PARAMETER.name())) {
-                    throw new IOException(
-                            "a member runs a release without kv undo. Upgrade the cluster, or use kv restore");
-                }
                 String text = Remedies.explain(message, reason);
                 throw AccessErrors.includes(reason) ? new IOException(text) : new RetryableException(text);
             }

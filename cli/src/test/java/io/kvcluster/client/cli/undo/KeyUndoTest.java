@@ -39,7 +39,7 @@ class KeyUndoTest {
             cluster.node(0)
                     .scriptWrites(
                             new Behaviour.ApplyAndLose(() -> cluster.write(deletedAgain ? "k" : "other", "")),
-                            new Behaviour.Refuse(Status.Code.FAILED_PRECONDITION, Reason.NOT_BUILT));
+                            new Behaviour.Refuse(Status.Code.FAILED_PRECONDITION, Reason.READ_ONLY));
             Sibling earlier = Sibling.newBuilder()
                     .setValue(ByteString.copyFromUtf8("v"))
                     .setVersion(1)

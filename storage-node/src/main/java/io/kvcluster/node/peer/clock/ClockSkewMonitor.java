@@ -120,7 +120,7 @@ public final class ClockSkewMonitor {
 
     /** Records the wall-clock time from a peer's heartbeat. */
     public void recordWallClock(ClockPeer peer, long peerMillis) {
-        if (peerMillis > 0) { // Older releases do not report their clock and send 0.
+        if (peerMillis > 0) {
             peer.clockSamples().add(peerMillis, clock.nanos());
         }
     }

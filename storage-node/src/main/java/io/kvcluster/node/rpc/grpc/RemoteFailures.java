@@ -39,8 +39,7 @@ final class RemoteFailures {
             return "no response from " + address + " within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms";
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            return "the cluster at " + address
-                    + " runs a release without links, or this is not its client port; upgrade it or correct the address";
+            return address + " does not serve links; correct the address, which must be a client port";
         }
         for (Throwable cause : causes) {
             if (cause instanceof UnknownHostException) {

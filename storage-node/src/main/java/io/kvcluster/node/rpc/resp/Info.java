@@ -6,7 +6,6 @@ import io.kvcluster.node.redis.RedisStats;
 import io.kvcluster.node.redis.Reply;
 import io.kvcluster.node.rpc.NodeInfo;
 import io.kvcluster.proto.ring.RingTable;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +36,7 @@ final class Info {
 
     static Step of(RespServices services, Scheduler loop, Client client, Invocation call) {
         Info info = new Info(services, client, call);
-        if (!info.wants("Keyspace") || !services.cluster().allSupport(PeerProtocol.REPEATED_PUTS)) {
+        if (!info.wants("Keyspace")) {
             return Step.done("info", info.reply(null));
         }
         long waitNanos = info.named.isEmpty() ? PLAIN_WAIT_NANOS : WAIT_NANOS;

@@ -8,7 +8,6 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.command.ValueType;
 import io.kvcluster.node.wire.ResponseCodec;
-import io.kvcluster.ring.PeerProtocol;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -67,8 +66,7 @@ final class PlainWrites {
         };
         submitter.submit(client, write, outcome -> {
             if (!(outcome instanceof Outcome.Unknown lost)
-                    || (write instanceof Command.Put && lost.reason() != Reason.PEER_LOST)
-                    || !services.cluster().allSupport(PeerProtocol.REPEATED_PUTS)) {
+                    || (write instanceof Command.Put && lost.reason() != Reason.PEER_LOST)) {
                 ended.accept(outcome);
                 return;
             }

@@ -56,7 +56,6 @@ class RespConnectionTest {
     };
     private final MemoryBudget memory = new MemoryBudget(200 << 20, 75 << 20, clock);
     private final List<ClientRequest> pending = new ArrayList<>();
-    private boolean upgraded;
     private final ClusterState cluster = new ClusterState() {
         @Override
         public long hlc() {
@@ -71,11 +70,6 @@ class RespConnectionTest {
         @Override
         public long latestHlc(Outcome.Read read) {
             return 0;
-        }
-
-        @Override
-        public boolean allSupport(int protocol) {
-            return upgraded;
         }
 
         @Override
@@ -249,7 +243,6 @@ class RespConnectionTest {
 
     @Test
     void aLostPutThatAnotherWriteMayHaveReplacedStaysUnknown() {
-        upgraded = true;
         MemoryConnection client = connect().send("SET a 1");
         Command first = respond(0, new Outcome.Unknown(Reason.PEER_LOST, "lost"));
         Transaction second = ((Command.Txn) respond(
