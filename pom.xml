@@ -67,7 +67,7 @@
     <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <lua.version>1.0.0</lua.version>
     <jedis.version>8.0.2</jedis.version>
