@@ -156,10 +156,9 @@ models-check: ## Check the TLA+ models (docs/development/models/README.md)
 	@test -n "$(TLA_TOOLS)" || { echo "models-check needs TLC: set TLA_TOOLS=/path/tla2tools.jar"; exit 1; }
 	docs/development/models/run.sh "$(TLA_TOOLS)"
 
-release-check: ## Run the required checks of a release, in stages that resume
+release-check: ## Run the required checks of a release on this commit, in stages that resume
 #> STAGES="sim extended"  these stages or groups instead; "summary" runs nothing
-#> AGAIN=1  also run the stages that have passed on this tree
-#> CARRY="REASON"  keep the results of STAGES after a change that cannot affect them
+#> AGAIN=1  also run the stages that have passed on this commit
 	@CHROMIUM='$(CHROMIUM)' NGINX='$(NGINX)' PROMETHEUS='$(PROMETHEUS)' REDIS_SERVER='$(REDIS_SERVER)' build/release-check $(STAGES)
 
 ##@ Benchmarks

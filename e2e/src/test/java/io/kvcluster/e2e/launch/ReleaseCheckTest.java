@@ -16,8 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs {@code build/release-check} in a repository of its own. A stage passes unless {@code MAKE} is {@code false}. */
 @Tag("slow")
 class ReleaseCheckTest {
-    private static final String CHANGE_SOURCE = "echo change >> Source.java; git commit -qam change; ";
-
     @TempDir
     Path checkout;
 
@@ -27,83 +25,60 @@ class ReleaseCheckTest {
     private record Result(int exitCode, String output) {}
 
     @BeforeEach
-    void createRepository() throws Exception {
+    void passOneStage() throws Exception {
         Result result = run("""
-                mkdir -p build docs/development
+                mkdir build
                 cp "$PROJECT/build/release-check" build
-                echo header > docs/development/release-check.tsv
-                echo target > .gitignore
-                touch Source.java README.md
                 git init -q
                 git add .
                 git commit -qm first
-                build/release-check sim dist""");
-        assertThat(result.output()).contains("running sim", "running dist");
-        assertThat(result.exitCode()).isZero();
+                build/release-check sim""");
+        assertThat(result.exitCode()).as(result.output()).isZero();
     }
 
     @Test
-    void resultsSurviveChangesOfTheDocumentationAndANewClone() throws Exception {
-        Result result = run("""
-                echo text >> README.md
-                git commit -qam "record the results"
-                git clone -q . target/clone
-                target/clone/build/release-check sim dist""");
+    void anInterruptedRunResumesWithTheInterruptedStage() throws Exception {
+        Result interrupted = run("""
+                printf '#!/bin/sh\\n[ $1 = torture ] || kill $PPID\\n' > ~/make
+                chmod +x ~/make
+                MAKE=~/make build/release-check sim torture dist""");
+        Result resumed = run("build/release-check sim torture dist");
 
-        assertThat(result.output()).doesNotContain("running").containsPattern("sim +passed at");
-        assertThat(result.exitCode()).isZero();
-    }
-
-    @Test
-    void aChangeOfTheSourcesRepeatsTheStagesThatAreNotCarriedOver() throws Exception {
-        Result stale = run(CHANGE_SOURCE + "build/release-check summary");
-        Result resumed = run("CARRY='only a comment changed' build/release-check sim; build/release-check sim dist");
-
-        assertThat(stale.output()).containsPattern("sim +last passed at \\w{8}").containsPattern("k3d +has never run");
-        assertThat(stale.exitCode()).isEqualTo(1);
-        assertThat(resumed.output())
-                .contains("running dist", "carried over: only a comment changed")
-                .doesNotContain("running sim");
+        assertThat(interrupted.output()).contains("running torture", "running dist");
+        assertThat(resumed.output()).contains("running dist").doesNotContain("running sim", "running torture");
         assertThat(resumed.exitCode()).isZero();
     }
 
     @Test
     void aFailureCountsUntilTheStagePassesAgain() throws Exception {
         Result failed = run("MAKE=false AGAIN=1 build/release-check sim");
-        Result carried = run(CHANGE_SOURCE + "CARRY=reason build/release-check sim");
         Result passed = run("build/release-check sim");
 
-        assertThat(failed.output()).containsPattern("sim +FAILED at .*last passed at");
+        assertThat(failed.output()).containsPattern("sim +FAILED");
         assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(carried.output()).contains("must run again");
         assertThat(passed.output()).contains("running sim").doesNotContain("FAILED");
+        assertThat(passed.exitCode()).isZero();
     }
 
     @Test
-    void aStageThatLacksAProgramOrVariableDoesNotPass() throws Exception {
-        Result result = run("build/release-check redis");
+    void anotherCommitStartsOver() throws Exception {
+        Result result = run("git commit -q --allow-empty -m second; build/release-check sim");
 
-        assertThat(result.output()).containsPattern("redis +has never run; needs REDIS_SERVER");
-        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).contains("running sim");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            build/release-check simulation                    | STAGES has 'simulation'
-            AGAIN=yes build/release-check sim                 | AGAIN is 'yes'
-            CARRY=reason build/release-check                  | CARRY needs STAGES
-            CARRY=reason build/release-check torture          | torture has never passed
-            echo x >> Source.java; build/release-check sim    | uncommitted changes
-            MAKE=touch build/release-check torture            | the sources changed while torture ran
+            build/release-check redis                | 1 | has not run; needs REDIS_SERVER
+            build/release-check simulation           | 2 | STAGES has 'simulation'
+            touch README.md; build/release-check sim | 2 | uncommitted changes
+            MAKE=touch build/release-check torture   | 2 | the checkout changed while torture ran
             """)
-    void aRefusedRunRecordsNothing(String command, String message) throws Exception {
-        run("git commit -qam 'record the results'");
-
+    void aStageThatCannotCheckTheCommitDoesNotPass(String command, int exitCode, String message) throws Exception {
         Result result = run(command);
 
         assertThat(result.output()).contains(message);
-        assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(run("git status --porcelain docs").output()).isEmpty();
+        assertThat(result.exitCode()).isEqualTo(exitCode);
     }
 
     private Result run(String command) throws IOException, InterruptedException {
