@@ -14,7 +14,7 @@ needs() { # command, Debian packages
     command -v "$1" > /dev/null || { echo "the Redis integrations need $1: run apt-get install $2" >&2; exit 1; }
 }
 
-needs python3 python3-venv
+"$here/../../build/python-check"
 # Each client's retry settings are checked through a proxy that loses a reply.
 [ -n "${REDIS_LOSSY_URL:-}" ] || exec python3 "$here/lossy.py" "$REDIS_HOST" "$REDIS_PORT" "$0" "$REDIS_HOST:$REDIS_PORT" "$@"
 

@@ -12,6 +12,7 @@ if [ -n "$missing" ]; then
     echo "examples-check needs python3 (3.15 or newer) and go (1.27 or newer); not found:$missing" >&2
     exit 1
 fi
+"$here/../../build/python-check"
 
 if [ -n "${KV_CREDENTIALS:-}" ]; then
     KV_CREDENTIALS=$(cd "$KV_CREDENTIALS" && pwd) # The Go example runs in another directory.
