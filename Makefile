@@ -20,7 +20,7 @@ STAMP = -Dbuild.suffix=$(addprefix +,$(COMMIT)) -Dmaven.jar.forceCreation=true
 
 # Help syntax: "##@ Heading", "target: ## Description", and "#> VARIABLE=example  meaning" (two spaces) below a target.
 help:
-	@build/help run test-unit fmt check test test-tier2 docs e2e images install bench
+	@build/help run test-unit fmt check lint test test-tier2 docs e2e images install bench
 
 help-all:
 	@build/help
@@ -101,6 +101,9 @@ fmt: jdk ## Format the sources
 
 check: jdk ## Compile with static checks and verify formatting, without tests
 	build/checked all $(MVN) verify -DskipTests -Derrorprone.warnings=
+
+lint: ## Lint and type-check the shell, Python, Go and JavaScript files, except those in build/linters/exempt.txt
+	@build/lint
 
 crds: jdk ## Regenerate the CRD from the Java records
 	$(MVN) -q test -pl crds -Dtest=CrdDriftTest $(ALL_TAGS) -Dkvcluster.crds.write=true

@@ -8,8 +8,17 @@ updates:
     ignore:
       # Generated code needs a runtime of at least this version, so an update would exclude applications.
       - dependency-name: com.google.protobuf:protoc
+  - package-ecosystem: gomod
+    directories: [/examples/clients/go, /e2e/redis-integrations/go]
+    schedule: {interval: weekly}
+  - package-ecosystem: pip
+    directories: [/build/linters, /e2e/redis-integrations/python]
+    schedule: {interval: weekly}
+  - package-ecosystem: npm
+    directories: [/build/linters, /e2e/redis-integrations/node]
+    schedule: {interval: weekly}
   - package-ecosystem: docker
-    directory: /
+    directories: [/, /.devcontainer]
     schedule: {interval: weekly}
   - package-ecosystem: github-actions
     directory: /

@@ -17,6 +17,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
       - uses: ./.github/actions/free-disk
+      - uses: ./.github/actions/toolchains
       - run: .ci/run
   images:
     strategy:

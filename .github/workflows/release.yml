@@ -15,6 +15,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25"}
       - uses: ./.github/actions/free-disk
+      - uses: ./.github/actions/toolchains
       - run: .ci/run
   # An image build runs a cluster to train the AOT cache, which would be too slow under emulation.
   images:
