@@ -151,6 +151,14 @@ cases:
   spec: {mode: SingleLeader, faultInjection: {replicationDelay: {max: 11s}}}
   verdict: refused
   message: ["spec.faultInjection.replicationDelay.max"]
+- title: "a shortest delay that is too long"
+  spec: {mode: SingleLeader, faultInjection: {replicationDelay: {min: 11s}}}
+  verdict: refused
+  message: ["spec.faultInjection.replicationDelay.min", "but must be from 0ms to 10s"]
+- title: "a longest delay that is no duration"
+  spec: {mode: SingleLeader, faultInjection: {replicationDelay: {max: soon}}}
+  verdict: refused
+  message: ["spec.faultInjection.replicationDelay.max", "but must be a duration"]
 - title: "a delay without a unit"
   spec: {mode: SingleLeader, faultInjection: {replicationDelay: {min: "100"}}}
   verdict: refused
@@ -167,6 +175,14 @@ cases:
   spec: {mode: SingleLeader, faultInjection: {replicationDelay: {members: [{name: demo-1, max: 11s}]}}}
   verdict: refused
   message: ["spec.faultInjection.replicationDelay.members[0].max"]
+- title: "a member whose shortest delay is too long"
+  spec: {mode: SingleLeader, faultInjection: {replicationDelay: {members: [{name: demo-1, min: 11s}]}}}
+  verdict: refused
+  message: ["spec.faultInjection.replicationDelay.members[0].min", "but must be from 0ms to 10s"]
+- title: "a member whose longest delay is no duration"
+  spec: {mode: SingleLeader, faultInjection: {replicationDelay: {members: [{name: demo-1, max: soon}]}}}
+  verdict: refused
+  message: ["spec.faultInjection.replicationDelay.members[0].max", "but must be a duration"]
 - title: "a member whose delay has no unit"
   spec: {mode: SingleLeader, faultInjection: {replicationDelay: {members: [{name: demo-1, min: soon}]}}}
   verdict: refused
@@ -394,6 +410,10 @@ cases:
   spec: {idempotencyPeriod: 9m}
   verdict: refused
   message: ["spec.idempotencyPeriod", "10m"]
+- title: "an idempotency period that is no duration"
+  spec: {idempotencyPeriod: daily}
+  verdict: refused
+  message: ["spec.idempotencyPeriod", "but must be a duration"]
 - title: "a disabled warm-up"
   spec: {warmUpSeconds: 0}
   verdict: accepted
@@ -619,6 +639,14 @@ cases:
   spec: {backup: {volume: {claimName: backups}, bytesPerSecond: 20}}
   verdict: refused
   message: ["spec.backup.bytesPerSecond is 20 but must be at least 64Ki"]
+- title: "a snapshot rate with a fraction"
+  spec: {backup: {volume: {claimName: backups}, bytesPerSecond: 1.5Mi}}
+  verdict: refused
+  message: ["spec.backup.bytesPerSecond", "but must be a whole number of bytes"]
+- title: "an RPO that is no duration"
+  spec: {backup: {volume: {claimName: backups}, rpo: soon}}
+  verdict: refused
+  message: ["spec.backup.rpo", "but must be a duration"]
 - title: "a schedule without a cron expression"
   spec: {backup: {volume: {claimName: backups}, schedule: {keepFor: 24h}}}
   verdict: refused
@@ -631,6 +659,10 @@ cases:
   spec: {backup: {volume: {claimName: backups}, schedule: {cron: "0 3 * * *", keepFor: 5m}}}
   verdict: refused
   message: ["spec.backup.schedule.keepFor is 5m but must be from 1h to 87600h"]
+- title: "a keepFor that is no duration"
+  spec: {backup: {volume: {claimName: backups}, schedule: {cron: "0 3 * * *", keepFor: forever}}}
+  verdict: refused
+  message: ["spec.backup.schedule.keepFor", "but must be a duration"]
 - title: "a restore without a source cluster"
   spec: {bootstrap: {restore: {volume: {claimName: backups}}}}
   verdict: refused
@@ -639,6 +671,10 @@ cases:
   spec: {bootstrap: {restore: {volume: {claimName: backups}, clusterId: a/b}}}
   verdict: refused
   message: ["spec.bootstrap.restore.clusterId", "a/b", "but must be"]
+- title: "a restore with an invalid cluster name"
+  spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: Demo}}}
+  verdict: refused
+  message: ["spec.bootstrap.restore.cluster", "but must be a KvCluster name"]
 - title: "a restore with an invalid backup name"
   spec: {bootstrap: {restore: {volume: {claimName: backups}, cluster: demo, backup: Nightly_7}}}
   verdict: refused
@@ -721,6 +757,10 @@ cases:
   spec: {link: {role: Primary, address: "west:50051", bytesPerSecond: 20}}
   verdict: refused
   message: ["spec.link.bytesPerSecond is 20 but must be from 1Ki to 1Ti"]
+- title: "a link rate with a fraction"
+  spec: {link: {role: Primary, address: "west:50051", bytesPerSecond: 1.5Mi}}
+  verdict: refused
+  message: ["spec.link.bytesPerSecond", "but must be a whole number of bytes"]
 - title: "a link rate that is too high"
   spec: {link: {role: Primary, address: "west:50051", bytesPerSecond: 2Ti}}
   verdict: refused
@@ -791,6 +831,10 @@ cases:
   spec: {security: {tokenOverlap: 0s}}
   verdict: refused
   message: ["spec.security.tokenOverlap", "0s", "from 1s to 168h"]
+- title: "a token overlap that is no duration"
+  spec: {security: {tokenOverlap: brief}}
+  verdict: refused
+  message: ["spec.security.tokenOverlap", "but must be a duration"]
 - title: "a rule without prefixes or allKeys"
   spec: {security: {access: [{certificate: edge, allow: [Read]}]}}
   verdict: refused

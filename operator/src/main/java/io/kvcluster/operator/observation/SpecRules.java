@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a spec. It repeats the CRD's rules, except for types, so that the operator never acts on an invalid spec
- * that an older CRD admitted. SpecRulesTest checks both against the same cases. Pod template rules exist only here,
- * because a schema cannot express them.
+ * that an older CRD admitted. ADR 64 explains why it does not evaluate the CRD instead, and which tests keep the two in
+ * agreement. Pod template rules exist only here, because a schema cannot express them.
  */
 public final class SpecRules {
     static final Pattern NAME = Pattern.compile("[a-z]([-a-z0-9]*[a-z0-9])?");
