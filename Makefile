@@ -106,7 +106,7 @@ lint: ## Lint and type-check the shell, Python, Go and JavaScript files, except 
 	@build/lint
 
 crds: jdk ## Regenerate the CRD from the Java records
-	$(MVN) -q test -pl crds -Dtest=CrdDriftTest $(ALL_TAGS) -Dkvcluster.crds.write=true
+	$(MVN) -q test -pl crds -am -Dtest=CrdDriftTest $(ALL_TAGS) -Dkvcluster.crds.write=true
 
 docs: jdk ## Regenerate the reference pages in docs/reference
 	$(MVN) -q test -pl e2e -am '-Dtest=io/kvcluster/e2e/docs/*Test' $(ALL_TAGS) -Dkvcluster.docs.write=true

@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a string as a {@link DurationText} with inclusive limits. */
+/** Marks a string as a duration, in the syntax of {@code io.kvcluster.ring.DurationText}, with inclusive limits. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 @interface DurationRange {

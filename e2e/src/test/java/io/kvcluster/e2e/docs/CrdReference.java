@@ -6,7 +6,7 @@ import static io.kvcluster.e2e.docs.Markdown.link;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.kvcluster.crd.DurationText;
+import io.kvcluster.ring.DurationText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.kvcluster.local.cli;
 
-import io.kvcluster.crd.DurationText;
+import io.kvcluster.ring.DurationText;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -1,6 +1,6 @@
 package io.kvcluster.operator.resources;
 
-import io.kvcluster.crd.DurationText;
+import io.kvcluster.ring.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 

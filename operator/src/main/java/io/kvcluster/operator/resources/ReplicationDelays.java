@@ -1,10 +1,10 @@
 package io.kvcluster.operator.resources;
 
-import io.kvcluster.crd.DurationText;
 import io.kvcluster.crd.FaultInjection;
 import io.kvcluster.crd.KvClusterSpec;
 import io.kvcluster.crd.ReplicationDelay;
 import io.kvcluster.proto.ring.MemberDelay;
+import io.kvcluster.ring.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.kvcluster.crd;
+package io.kvcluster.ring;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,14 +7,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The syntax of duration fields: numbers with units in descending order, such as 7d, 1.5h or 720h0m0s. */
+/**
+ * The syntax of durations in specs, command lines and import files: numbers with units in descending order, such as 7d,
+ * 1.5h or 720h0m0s. The CRD's rules are generated from {@link #SYNTAX} and {@link #UNITS}.
+ */
 public final class DurationText {
     public static final String FORM =
             "a duration such as 5s, 1h30m or 7d, with the units w, d, h, m, s and ms in this order";
 
-    record Unit(String symbol, long millis) {}
+    public record Unit(String symbol, long millis) {}
 
-    static final List<Unit> UNITS = List.of(
+    public static final List<Unit> UNITS = List.of(
             new Unit("w", 604_800_000),
             new Unit("d", 86_400_000),
             new Unit("h", 3_600_000),
@@ -23,7 +26,7 @@ public final class DurationText {
             new Unit("ms", 1));
 
     /** Has one group per unit. It also matches the empty string. */
-    static final Pattern SYNTAX = Pattern.compile(UNITS.stream()
+    public static final Pattern SYNTAX = Pattern.compile(UNITS.stream()
             .map(unit -> "(?:([0-9]{1,9}(?:[.][0-9]+)?)" + unit.symbol() + ")?")
             .collect(Collectors.joining("", "^", "$")));
 
