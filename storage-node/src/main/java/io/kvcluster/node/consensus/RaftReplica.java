@@ -34,13 +34,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     private static final long POLL_NANOS = 2_000_000;
 
-    /** Delays come in bursts, so a longer election timeout outlasts them by this much. */
-    private static final long CONGESTION_HOLD_NANOS = 5_000_000_000L;
-
     private static final int MIN_ENTRIES_PER_COMPACTION = 8;
-
-    /** A group without a leader, or without commits, is reported after this time. A failover takes less. */
-    private static final long UNHEALTHY_TICKS = 3_000 / GroupSettings.TICK_MILLIS;
 
     private final RaftContext context;
     private final int partition;
@@ -82,11 +76,8 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     private boolean declined;
 
     private boolean caughtUp;
-    private int timeoutFactor = 1;
-    private long timeoutFactorNeededNanos;
-    private int leaderlessTicks;
-    private int stalledTicks;
-    private long appliedAtLastTick;
+    private final GroupPulse pulse;
+    private final ElectionTimeout electionTimeout;
 
     RaftReplica(
             RaftContext context,
@@ -98,6 +89,8 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         this.proposals = new Proposals(context.loop());
         this.successors = new Successors(context);
         this.electionWaiters = new ElectionWaiters(context.loop(), context.clock());
+        this.pulse = new GroupPulse(context.settings());
+        this.electionTimeout = new ElectionTimeout(context);
         this.partition = partition;
         this.stateMachine = stateMachine;
         this.generation = stateMachine.generation();
@@ -198,34 +191,17 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         checkLeaderLink();
         run(() -> step(tick));
         acceptsValues = false;
-        leaderlessTicks = leader == null ? leaderlessTicks + 1 : 0;
         long applied = applier.appliedIndex();
-        stalledTicks = isLeader() && applied == appliedAtLastTick && (applied < entries.last() || !canCommit())
-                ? stalledTicks + 1
-                : 0;
-        appliedAtLastTick = applied;
+        pulse.tick(leader != null, applied, isLeader() && (applied < entries.last() || !canCommit()));
         if (isLeader()) {
             context.events().lagMeasured(partition, core.lag());
         }
     }
 
-    /** Lengthens the election timeout while a member is slow. An election would add to the load, and might time out itself. */
+    /** See {@link ElectionTimeout}. */
     void adaptElectionTimeout(boolean anyPeerIsSlow) {
-        if (!anyPeerIsSlow && timeoutFactor == 1) {
-            return;
-        }
-        long delayNanos = members.all().stream()
-                .mapToLong(context.peers()::queueingDelayNanos)
-                .max()
-                .orElse(0);
-        int factor = context.settings().timeoutFactorAt(delayNanos);
-        long now = context.clock().nanos();
-        if (factor < timeoutFactor && now - timeoutFactorNeededNanos < CONGESTION_HOLD_NANOS) {
-            return;
-        }
-        timeoutFactorNeededNanos = now;
-        if (factor != timeoutFactor) {
-            timeoutFactor = factor;
+        if (electionTimeout.adapt(members, anyPeerIsSlow)) {
+            int factor = electionTimeout.factor();
             run(() -> step(new Event.Congestion(factor)));
         }
     }
@@ -342,9 +318,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     /** Returns true if this replica has just started to campaign, and will run the retry when that ends or takes too long. */
     boolean awaitElection(long deadlineNanos, Runnable retry) {
-        return core.isCandidate()
-                && leaderlessTicks <= context.settings().raft().electionTimeoutTicks()
-                && electionWaiters.tryAdd(deadlineNanos, retry);
+        return core.isCandidate() && !pulse.hasFailedElection() && electionWaiters.tryAdd(deadlineNanos, retry);
     }
 
     void receive(String from, ByteString message) throws MalformedMessageException {
@@ -639,8 +613,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     /** An election has failed, and too few voters are reachable for another. One behind a relay may be leading. */
     boolean lacksVoters() {
-        return leaderlessTicks > context.settings().raft().electionTimeoutTicks()
-                && !members.canElect(context.peers()::isUpOrRelayed);
+        return pulse.hasFailedElection() && !members.canElect(context.peers()::isUpOrRelayed);
     }
 
     /** Whether this replica leads, or has reached a leader's commit index since it was opened. */
@@ -649,16 +622,12 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
     }
 
     boolean isLeaderless() {
-        return leaderlessTicks >= unhealthyTicks();
+        return pulse.isLeaderless();
     }
 
     /** Whether this replica leads but has been unable to commit for several seconds. */
     boolean isStalled() {
-        return stalledTicks >= unhealthyTicks();
-    }
-
-    private long unhealthyTicks() {
-        return Math.max(UNHEALTHY_TICKS, 3L * context.settings().raft().electionTimeoutTicks());
+        return pulse.isStalled();
     }
 
     /** Transfers leadership to another replica before a shutdown. */
