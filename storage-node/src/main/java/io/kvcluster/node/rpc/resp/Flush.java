@@ -22,7 +22,7 @@ final class Flush {
     private final Scheduler loop;
     private final Client client;
     private final Listings listings;
-    private final PlainWrites writes;
+    private final Submitter submitter;
     private boolean deleted;
 
     private Flush(RespServices services, Scheduler loop, Client client) {
@@ -30,7 +30,7 @@ final class Flush {
         this.loop = loop;
         this.client = client;
         this.listings = new Listings(services, submitter, loop);
-        this.writes = new PlainWrites(services, submitter);
+        this.submitter = submitter;
     }
 
     /** @throws ReplyException if the flush is not allowed */
@@ -71,7 +71,7 @@ final class Flush {
             done.accept(Listings.CLOSED);
             return;
         }
-        writes.delete(client, key, true, failure -> {
+        submitter.delete(client, key, true, failure -> {
             deleted |= failure == null;
             done.accept(failure);
         });

@@ -52,7 +52,6 @@ final class Programs {
     private final Scheduler loop;
     private final Submitter submitter;
     private final ScriptRequests scripts;
-    private final PlainWrites writes;
     private final Reruns reruns;
 
     Programs(RespServices services, Scheduler loop, Submitter submitter, ScriptRequests scripts, Listings listings) {
@@ -60,7 +59,6 @@ final class Programs {
         this.loop = loop;
         this.submitter = submitter;
         this.scripts = scripts;
-        this.writes = new PlainWrites(services, submitter);
         this.reruns = new Reruns(services, submitter, listings);
     }
 
@@ -260,7 +258,7 @@ final class Programs {
             if (put == null) {
                 transact(program);
             } else {
-                writes.put(client, put, failure -> finish(failure == null ? OK : new Failed(failure)));
+                submitter.plainWrites(client).put(put, failure -> finish(failure == null ? OK : new Failed(failure)));
             }
         }
 
@@ -349,7 +347,7 @@ final class Programs {
             Parallel.run(
                     deferred.size(),
                     Parallel.WIDE,
-                    (i, ended) -> writes.delete(client, deferred.get(i), false, ended),
+                    (i, ended) -> submitter.delete(client, deferred.get(i), false, ended),
                     failure -> finish(
                             failure == null
                                     ? replies(results.subList(

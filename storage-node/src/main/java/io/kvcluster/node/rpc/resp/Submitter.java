@@ -7,6 +7,8 @@ import io.kvcluster.node.command.KeyFinder;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.RequestContext;
+import io.kvcluster.node.command.Transaction;
+import io.kvcluster.node.coordinator.PlainWrites;
 import io.kvcluster.node.rpc.AdmissionControl;
 import java.util.EnumSet;
 import java.util.Set;
@@ -54,13 +56,42 @@ final class Submitter {
         attempt(client, command, null, FIRST_BACKOFF_NANOS, done);
     }
 
-    /** Submits a transaction that settles an earlier attempt with the same receipt. */
-    void resubmit(Client client, Command.Txn txn, Outcome.Unknown earlier, Consumer<Outcome> done) {
-        if (hasTime(txn.request().deadlineNanos(), 0)) {
-            attempt(client, txn, earlier, FIRST_BACKOFF_NANOS, done);
-        } else {
-            done.accept(earlier);
-        }
+    PlainWrites plainWrites(Client client) {
+        return new PlainWrites(services.cluster(), new PlainWrites.Requests() {
+            @Override
+            public void submit(Command command, Consumer<Outcome> done) {
+                Submitter.this.submit(client, command, done);
+            }
+
+            @Override
+            public void resubmit(Command.Txn txn, Outcome.Unknown earlier, Consumer<Outcome> done) {
+                if (hasTime(txn.request().deadlineNanos(), 0)) {
+                    attempt(client, txn, earlier, FIRST_BACKOFF_NANOS, done);
+                } else {
+                    done.accept(earlier);
+                }
+            }
+
+            @Override
+            public Transaction.Idempotency acquireReceipt() {
+                return services.identifiers().acquire();
+            }
+
+            @Override
+            public void releaseReceipt(Transaction.Idempotency receipt) {
+                services.identifiers().release(receipt);
+            }
+        });
+    }
+
+    /**
+     * See {@link PlainWrites#delete}.
+     *
+     * @param listed see {@link Command.Delete}
+     */
+    void delete(Client client, Key key, boolean listed, Consumer<@Nullable Outcome> done) {
+        RequestContext request = request(ConsistencyLevel.QUORUM, services.newDeadline());
+        plainWrites(client).delete(new Command.Delete(key, new byte[0], listed, request), done);
     }
 
     /** <b>Must</b>: a write with an unknown outcome is repeated only under its receipt, and only an evaluation settles it. */

@@ -1,10 +1,11 @@
-package io.kvcluster.node.rpc.resp;
+package io.kvcluster.node.coordinator;
 
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
-import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.command.RequestContext;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.command.ValueType;
 import io.kvcluster.node.wire.ResponseCodec;
@@ -18,13 +19,26 @@ import org.jspecify.annotations.Nullable;
  * a receipt in case Raft owns its key. If its coordinator is lost, it is repeated through Raft, whose promotion shuts out the
  * first attempt.
  */
-final class PlainWrites {
-    private final RespServices services;
-    private final Submitter submitter;
+public final class PlainWrites {
+    /** The requests of one caller, each repeated after transient errors until its deadline. */
+    public interface Requests {
+        void submit(Command command, Consumer<Outcome> done);
 
-    PlainWrites(RespServices services, Submitter submitter) {
-        this.services = services;
-        this.submitter = submitter;
+        /** Submits a transaction that settles an earlier attempt with the same receipt. */
+        void resubmit(Command.Txn txn, Outcome.Unknown earlier, Consumer<Outcome> done);
+
+        /** Returns an idempotency key that no request in flight has. */
+        Transaction.Idempotency acquireReceipt();
+
+        void releaseReceipt(Transaction.Idempotency receipt);
+    }
+
+    private final ClusterState cluster;
+    private final Requests requests;
+
+    public PlainWrites(ClusterState cluster, Requests requests) {
+        this.cluster = cluster;
+        this.requests = requests;
     }
 
     /**
@@ -32,39 +46,24 @@ final class PlainWrites {
      *
      * @param done receives null, or the failure
      */
-    void put(Client client, Command.Put put, Consumer<@Nullable Outcome> done) {
-        write(
-                client,
-                put,
-                List.of(new Transaction.IfUnchanged(
-                        put.key(), services.cluster().hlc())),
-                done);
+    public void put(Command.Put put, Consumer<@Nullable Outcome> done) {
+        write(put, List.of(new Transaction.IfUnchanged(put.key(), cluster.hlc())), done);
     }
 
-    /**
-     * For a command that is not atomic, and may therefore delete a key twice.
-     *
-     * @param listed see {@link Command.Delete}
-     */
-    void delete(Client client, Key key, boolean listed, Consumer<@Nullable Outcome> done) {
-        write(
-                client,
-                new Command.Delete(
-                        key, new byte[0], listed, Submitter.request(ConsistencyLevel.QUORUM, services.newDeadline())),
-                List.of(),
-                done);
+    /** For a command that is not atomic, and may therefore delete a key twice. */
+    public void delete(Command.Delete delete, Consumer<@Nullable Outcome> done) {
+        write(delete, List.of(), done);
     }
 
-    private void write(
-            Client client, Command plain, List<Transaction.Condition> ofRepetition, Consumer<@Nullable Outcome> done) {
-        Transaction.Idempotency receipt = services.identifiers().acquire();
-        long startMillis = services.cluster().nowMillis();
+    private void write(Command plain, List<Transaction.Condition> ofRepetition, Consumer<@Nullable Outcome> done) {
+        Transaction.Idempotency receipt = requests.acquireReceipt();
+        long startMillis = cluster.nowMillis();
         Command write = plain.withRequest(plain.request().withReceipt(receipt));
         Consumer<Outcome> ended = outcome -> {
-            services.identifiers().release(receipt);
+            requests.releaseReceipt(receipt);
             done.accept(outcome instanceof Outcome.NotApplied || outcome instanceof Outcome.Unknown ? outcome : null);
         };
-        submitter.submit(client, write, outcome -> {
+        requests.submit(write, outcome -> {
             if (!(outcome instanceof Outcome.Unknown lost)
                     || (write instanceof Command.Put && lost.reason() != Reason.PEER_LOST)) {
                 ended.accept(outcome);
@@ -72,14 +71,19 @@ final class PlainWrites {
             }
             Command.Txn repetition = new Command.Txn(
                     Transaction.of(write, ofRepetition), plain.request().withLevel(ConsistencyLevel.STRONG));
-            submitter.resubmit(client, repetition, lost, again -> {
+            requests.resubmit(repetition, lost, again -> {
                 if (again instanceof Outcome.NotApplied error
                         && error.reason() == Reason.CONDITION_FAILED
                         && write instanceof Command.Put put) {
-                    submitter.read(
-                            client,
-                            put.key(),
-                            put.request().deadlineNanos(),
+                    requests.submit(
+                            new Command.Get(
+                                    put.key(),
+                                    new RequestContext(
+                                            ConsistencyLevel.QUORUM,
+                                            put.request().deadlineNanos(),
+                                            "",
+                                            false,
+                                            null)),
                             found -> ended.accept(shows(found, put, startMillis) ? found : lost));
                 } else {
                     ended.accept(again);
@@ -97,7 +101,6 @@ final class PlainWrites {
                 && live.type() == ValueType.STRING
                 && Arrays.equals(live.value(), put.value())
                 && live.expiresAtMillis() >= put.expiry().expiresAtMillis(startMillis)
-                && live.expiresAtMillis()
-                        <= put.expiry().expiresAtMillis(services.cluster().nowMillis());
+                && live.expiresAtMillis() <= put.expiry().expiresAtMillis(cluster.nowMillis());
     }
 }
