@@ -144,7 +144,7 @@ public enum PlantedFault {
             .and(patch(
                     "consensus.TermLog", "RaftEntry.ofTransaction(term,", "RaftEntry.ofTransaction(replica.term(),"))),
     ABORT_AFTER_PROPOSAL(patch("transaction.LeaderTransaction", "timeout.cancel();", "")
-            .and(patch("transaction.LeaderTransaction", "if (ended) { return false; }", ""))),
+            .and(patch("transaction.LeaderTransaction", "if (phase == Phase.ENDED) { return false; }", ""))),
     VERSION_IGNORES_LOCKS(patch("transaction.LeaderTransaction", "floor = Math.max(floor, timestamp);", "")),
     FINISH_USES_OWN_VERSION(patch("transaction.Participant", "new Dot(version, dot.actor())", "dot")),
     FINISH_ANY_LOCK(patch(
@@ -390,13 +390,11 @@ public enum PlantedFault {
                     .and(
                             patch(
                                     "coordinator.Execution",
-                                    "written = record;",
+                                    "ending = Endings.afterReplication(coordinator, command, record, lane.loop, ending);",
                                     "coordinator.link.replicate(command.key(), record, lane.loop, deadlineNanos(), java.util.Objects::isNull);"))),
     SYNCHRONOUS_WRITE_IGNORES_DOWN_LINK(patch("coordinator.Execution", "coordinator.link.refusal(ring)", "null")),
-    SYNCHRONOUS_WRITE_FALLS_BACK(patch(
-            "coordinator.Execution",
-            "failure -> respond(failure == null ? outcome : failure)); } else if",
-            "failure -> respond(outcome)); } else if")),
+    SYNCHRONOUS_WRITE_FALLS_BACK(
+            patch("coordinator.Endings", "next.accept(failure == null ? outcome : failure)", "next.accept(outcome)")),
     DRAIN_WITH_A_QUORUM(patch("link.Sender", "feed.startRound(drainEpoch != 0)", "feed.startRound(false)")),
     DRAIN_BEFORE_MEMBERS_QUIESCE(patch("link.Sender", "= gossip.allQuiesced(ring)", "= ring.isReadOnly()")),
     QUIESCE_WITH_WRITES_IN_FLIGHT(patch("link.Links", "count == 0", "true")),

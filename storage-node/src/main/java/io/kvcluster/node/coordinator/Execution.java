@@ -35,22 +35,14 @@ final class Execution implements Runnable {
     /** The key is known to be fenced or Raft-owned. */
     private boolean owned;
 
-    private @Nullable Outcome insteadOfRefusal;
-
-    /** The refusal of a new write, while the command looks for its receipt. */
-    private Outcome.@Nullable NotApplied unlessReplayed;
+    /** Receives the outcome of the protocol. {@link Endings} has the steps that may precede the response. */
+    private Consumer<Outcome> ending = this::respond;
 
     /** A lookup on behalf of another execution, which is not an operation of a client. */
     private boolean internal;
 
     /** Set if the command reads a whole record. */
     private @Nullable RecordRead recordRead;
-    /** The record of a successful write that this node coordinated. */
-    private @Nullable KeyRecord written;
-
-    /** This node is the home's leader of a transaction that succeeded. */
-    private boolean evaluated;
-
     /** @param level the requested level, or the cluster's default */
     Execution(
             Coordinator coordinator,
@@ -226,7 +218,7 @@ final class Execution implements Runnable {
         if (ring.link().isPrimary() && !ring.isReadOnly() && coordinator.link.primaryRefusal(ring, true) != null) {
             return refusal;
         }
-        unlessReplayed = refusal;
+        ending = Endings.refusingUnlessReplayed(refusal, ending);
         command = new Command.Txn(txn.transaction().replayOnly(), txn.request().forwardingToLeader());
         return null;
     }
@@ -260,7 +252,7 @@ final class Execution implements Runnable {
 
     /** A replica holds the record of an earlier attempt, so the write must not be reported as not applied. */
     void replaceRefusalWith(Outcome unknown) {
-        insteadOfRefusal = unknown;
+        ending = Endings.replacingRefusal(unknown, ending);
     }
 
     /** Reads the key from the Raft leader without completing this command. */
@@ -283,36 +275,23 @@ final class Execution implements Runnable {
      * <p><b>Must</b>: only after the write has succeeded. Until then, a promotion or a new leader can discard it.
      */
     void onWritten(KeyRecord record) {
-        written = record;
+        if (isSynchronous(command)) {
+            ending = Endings.afterReplication(coordinator, command, record, lane.loop, ending);
+        }
     }
 
     /** Like {@link #onWritten}, for a transaction. */
     void onEvaluated() {
-        evaluated = true;
+        if (isSynchronous(command) && command instanceof Command.Txn txn) {
+            ending = Endings.afterReplication(coordinator, txn, lane.loop, ending);
+        }
     }
 
     /** Call exactly once. A synchronous write leaves its lane first, so that a slow link delays no other command. */
     void complete(Outcome outcome) {
         lane.leave();
         lane.writes -= isWrite() ? 1 : 0;
-        if (evaluated && isSynchronous(command) && command instanceof Command.Txn txn) {
-            new SynchronousTransaction(
-                            coordinator, txn, lane.loop, failure -> respond(failure == null ? outcome : failure))
-                    .start();
-        } else if (written != null && outcome instanceof Outcome.Applied && isSynchronous(command)) {
-            coordinator.link.replicate(
-                    command.key(),
-                    written,
-                    lane.loop,
-                    deadlineNanos(),
-                    failure -> respond(failure == null ? outcome : failure));
-        } else if (unlessReplayed != null
-                && outcome instanceof Outcome.NotApplied error
-                && !KeyedRequest.isResult(error)) {
-            respond(unlessReplayed.with(error.receipt()));
-        } else {
-            respond(insteadOfRefusal != null && outcome instanceof Outcome.NotApplied ? insteadOfRefusal : outcome);
-        }
+        ending.accept(outcome);
     }
 
     private void respond(Outcome outcome) {

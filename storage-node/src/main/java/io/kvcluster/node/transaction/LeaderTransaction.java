@@ -58,6 +58,15 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
      */
     private static final int MIN_PARTITIONS_TO_RESERVE = 4;
 
+    private enum Phase {
+        /** The other partitions are asked to reserve their keys, and not yet to lock them. */
+        RESERVING,
+        /** The attempt collects its locks, and then evaluates the transaction. */
+        LOCKING,
+        /** It holds and waits for no more keys: it was refused, restarted or proposed, or has responded. */
+        ENDED
+    }
+
     private final LeaderTerm term;
     private final Transaction txn;
     private final TxnCallback callback;
@@ -80,23 +89,19 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     /** The partitions are asked one at a time, in ascending order. */
     private boolean ordered;
 
-    /** The other partitions are asked to reserve their keys, and not yet to lock them. */
-    private boolean reserving;
+    private Phase phase = Phase.LOCKING;
 
-    private int reserved;
+    /** The partitions that have granted the requests of this phase. The home's lock counts in both. */
+    private int granted;
 
     /** No attempt of this request was applied, and none can be while this one holds the receipt. */
     private boolean foundNoReceipt;
 
-    private int locked;
     private long valueBytes;
     private long chargedBytes;
 
     /** The version must exceed this. */
     private long floor;
-
-    /** It holds and waits for no more keys: it was refused, restarted or proposed, or has responded. */
-    private boolean ended;
 
     private ScriptThreads.@Nullable Run scripts;
 
@@ -127,7 +132,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             return;
         }
         LeaderTransaction first = new LeaderTransaction(term, txn, callback);
-        first.reserving = first.keys.size() >= MIN_PARTITIONS_TO_RESERVE;
+        first.phase = first.keys.size() >= MIN_PARTITIONS_TO_RESERVE ? Phase.RESERVING : Phase.LOCKING;
         first.lockHome();
     }
 
@@ -147,13 +152,13 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         } else {
             // Two tickets, because the receipt is held longer. Those of one attempt are adjacent in all queues.
             int[] missing = {2};
-            Runnable granted = () -> {
+            Runnable onTicket = () -> {
                 if (--missing[0] == 0) {
                     receipt.read(this, this::mayLoadReceipt, earlier -> replayOr(earlier, next));
                 }
             };
-            receiptTicket = term.locks.enqueue(KeyLocks.hashes(receipt.keys), granted);
-            homeTicket = term.locks.enqueue(hashes, granted);
+            receiptTicket = term.locks.enqueue(KeyLocks.hashes(receipt.keys), onTicket);
+            homeTicket = term.locks.enqueue(hashes, onTicket);
         }
     }
 
@@ -167,7 +172,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     }
 
     private void replayOr(@Nullable TxnReceipt earlier, Runnable next) {
-        if (ended) {
+        if (phase == Phase.ENDED) {
             return;
         }
         if (earlier == null) {
@@ -218,10 +223,11 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     /** An attempt that fails after its reservations is followed by one without, which waits for each lock. */
     private void restartInOrder() {
+        Phase reached = phase;
         abort();
         LeaderTransaction next = new LeaderTransaction(term, txn, callback);
         next.ordered = true;
-        next.reserving = reserving;
+        next.phase = reached;
         next.lock(keys.firstKey());
     }
 
@@ -241,7 +247,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         Map<Key, Boolean> wanted = keysOf(partition);
         TxnLock.Builder lock = TxnLock.newBuilder()
                 .setWait(ordered)
-                .setReserve(reserving)
+                .setReserve(phase == Phase.RESERVING)
                 .setMaxValueBytes(ordered ? remainingBytes() : PARALLEL_VALUE_BYTES)
                 .setWrites(txn.writes())
                 .setStoresValues(!txn.onlyDeletes())
@@ -255,7 +261,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                 .setLock(lock)
                 .build();
         term.context.router().send(partition, step, term.log.loop(), callback.deadlineNanos(), result -> {
-            if (!ended) {
+            if (phase != Phase.ENDED) {
                 term.log.run(() -> onLockResult(partition, result));
             } else if (result.getStatus() == Status.DONE || result.getStatus() == Status.RESERVED) {
                 term.decisions.abort(
@@ -265,7 +271,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     }
 
     private void onLockResult(int partition, TxnStepResult result) {
-        if (ended) {
+        if (phase == Phase.ENDED) {
             return;
         }
         if (result.getStatus() == Status.DONE
@@ -273,7 +279,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             charge(result.getSerializedSize());
             onLocked(partition, result.getTimestamp(), result.getKeysList());
         } else if (result.getStatus() == Status.RESERVED) {
-            onReserved(partition);
+            onGranted(partition);
         } else if (result.getStatus() == Status.CONTENDED) {
             restartInOrder();
         } else {
@@ -289,22 +295,21 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             valueBytes += state.getValueBytes();
         }
         floor = Math.max(floor, timestamp);
-        if (++locked == keys.size()) {
-            decide();
-        } else if (reserving) {
-            onReserved(partition);
-        } else if (ordered) {
-            lock(Objects.requireNonNull(keys.higherKey(partition)));
-        }
+        onGranted(partition);
     }
 
-    private void onReserved(int partition) {
-        if (++reserved == keys.size()) {
-            reserving = false;
+    private void onGranted(int partition) {
+        if (++granted < keys.size()) {
+            if (ordered) {
+                lock(Objects.requireNonNull(keys.higherKey(partition)));
+            }
+        } else if (phase == Phase.RESERVING) {
+            phase = Phase.LOCKING;
+            granted = 1;
             ordered = false;
             requestAllLocks();
-        } else if (ordered) {
-            lock(Objects.requireNonNull(keys.higherKey(partition)));
+        } else {
+            decide();
         }
     }
 
@@ -312,7 +317,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     /** <b>Must</b>: the version exceeds the timestamps of all locks and keys, so that versions follow the serial order. */
     private void decide() {
-        if (ended || callback.isAbandoned()) {
+        if (phase == Phase.ENDED || callback.isAbandoned()) {
             abort();
             return;
         }
@@ -512,7 +517,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     }
 
     private void end(boolean releasesReceipt) {
-        ended = true;
+        phase = Phase.ENDED;
         term.end(this);
         timeout.cancel();
         if (scripts != null) {
@@ -524,7 +529,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     /** Returns false if the attempt had already ended. */
     private boolean abort() {
-        if (ended) {
+        if (phase == Phase.ENDED) {
             return false;
         }
         end(true);
@@ -540,7 +545,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     @Override
     public boolean isAbandoned() {
-        return ended;
+        return phase == Phase.ENDED;
     }
 
     @Override
