@@ -105,11 +105,20 @@ final class OperatorCost {
                 "io.kvcluster.operator.OperatorMain");
         builder.environment()
                 .putAll(Map.of(
-                        "KUBECONFIG", kubeconfig.toString(),
-                        "KV_NODE_IMAGE", "node:1",
-                        "KV_LEADER_ELECTION", "false", // Lease renewals are excluded from the measurement.
-                        "KV_HTTP_ADDRESS", "127.0.0.1",
-                        "KV_HTTP_PORT", String.valueOf(port)));
+                        "KUBECONFIG",
+                        kubeconfig.toString(),
+                        "KV_NODE_IMAGE",
+                        "node:1",
+                        "KV_DEFAULT_CLIENT_AUTH",
+                        "Disabled", // The fake nodes have no TLS.
+                        "KV_DEFAULT_PEER_TLS",
+                        "Disabled",
+                        "KV_LEADER_ELECTION",
+                        "false", // Lease renewals are excluded from the measurement.
+                        "KV_HTTP_ADDRESS",
+                        "127.0.0.1",
+                        "KV_HTTP_PORT",
+                        String.valueOf(port)));
         return builder.redirectErrorStream(true)
                 .redirectOutput(
                         Path.of(System.getProperty("operator.log", "/dev/null")).toFile())

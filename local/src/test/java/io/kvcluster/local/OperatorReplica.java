@@ -43,15 +43,27 @@ final class OperatorReplica implements AutoCloseable {
                 OperatorMain.class.getName());
         builder.environment()
                 .putAll(Map.of(
-                        "KUBERNETES_MASTER", endpoint.url(),
-                        "KUBERNETES_NAMESPACE", "default",
-                        "KUBECONFIG", "/dev/null",
-                        "KV_OPERATOR_NAMESPACE", "default",
-                        "KV_OPERATOR_POD", name,
-                        "KV_NODE_IMAGE", "node:1",
-                        "KV_CONSOLE_LOGIN", "false",
-                        "KV_HTTP_ADDRESS", "127.0.0.1",
-                        "KV_HTTP_PORT", String.valueOf(port)));
+                        "KUBERNETES_MASTER",
+                        endpoint.url(),
+                        "KUBERNETES_NAMESPACE",
+                        "default",
+                        "KV_OPERATOR_NAMESPACE",
+                        "default",
+                        "KV_OPERATOR_POD",
+                        name,
+                        "KV_NODE_IMAGE",
+                        "node:1",
+                        "KV_DEFAULT_CLIENT_AUTH",
+                        "Disabled", // The fake nodes have no TLS.
+                        "KV_DEFAULT_PEER_TLS",
+                        "Disabled",
+                        "KV_CONSOLE_LOGIN",
+                        "false",
+                        "KV_HTTP_ADDRESS",
+                        "127.0.0.1",
+                        "KV_HTTP_PORT",
+                        String.valueOf(port)));
+        builder.environment().put("KUBECONFIG", "/dev/null");
         process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
