@@ -91,6 +91,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The store, ring, peers and data plane of a node, wired in startup order on an {@link Environment} and a {@link
  * Transport}. {@link Node} runs one as a process; the simulation runs many in virtual time.
+ *
+ * <p>The packages have no import cycle, but three pairs of components call each other at run time. In each, the Raft
+ * groups are created first, and reach the other component through {@link RaftGroups.Callbacks}, only after {@link
+ * #start}:
+ *
+ * <ul>
+ *   <li>Transactions propose entries to the groups, and a group that wins an election begins their term.
+ *   <li>Repair asks the groups how far they have stored their logs, and a replica that lags too far asks repair for the
+ *       leader's records.
+ *   <li>Client commands run on the groups, and a group that finds an abandoned fence sends a strong read through the
+ *       client gate ({@link #resolveFence}).
+ * </ul>
  */
 public final class NodeCore {
     private static final int SERVICE_MAILBOX = 65_536;
