@@ -227,7 +227,8 @@ final class RetryingCall<Q, R, O> {
     private CallFailure withTarget(CallFailure failure, Node node) {
         return kind == Kind.READ
                         || failure.nothingApplied()
-                        || failure.message().contains(node.toString())
+                        || failure.reason().equals(ClientReason.NO_ANSWER.name())
+                        || failure.reason().equals(ClientReason.PROTOCOL.name())
                 ? failure
                 : failure.withMessage(failure.message() + " (sent to " + node + ")");
     }

@@ -97,7 +97,7 @@ public final class RingJson {
         try {
             JsonFormat.parser().merge(json, table);
         } catch (InvalidProtocolBufferException e) {
-            return invalid("cannot parse the ring JSON: " + e.getMessage());
+            return new RingCheck.Invalid(List.of("cannot parse the ring JSON", String.valueOf(e.getMessage())));
         }
         RingCheck check = Ring.of(table.build());
         String canonical = write(table.build());

@@ -190,22 +190,20 @@ public final class RingMoves {
                 Check.MEMBER_HELD,
                 "Pod/" + pod,
                 pod + " " + why + (reachable ? "" : "; " + pod + " is unreachable"),
-                isOutdatedDrainProof(pod, why)
+                hasOutdatedDrainProof(pod)
                         ? Wait.NO_ACTION + "the member reports again after it has adopted the current ring"
                         : "restore the missing members, or revert the spec to cancel the change; "
                                 + RecoveryRequest.hint(observation));
     }
 
-    /** Returns whether the pod's wait is caused by a drain proof that predates the last partition move. */
-    private boolean isOutdatedDrainProof(String pod, String why) {
+    /** Returns whether the pod is leaving, and its drain proof predates the last partition move. */
+    private boolean hasOutdatedDrainProof(String pod) {
         return ring.members().stream()
-                .filter(member -> member.getName().equals(pod))
+                .filter(member -> member.getName().equals(pod) && member.getState() == MemberState.LEAVING)
                 .anyMatch(member -> observation
                         .report(member)
                         .flatMap(report -> report.moves().drain())
                         .filter(proof -> proof.isOutdated(ring, member))
-                        .flatMap(proof -> proof.rejectionReason(ring, member))
-                        .filter(why::endsWith)
                         .isPresent());
     }
 

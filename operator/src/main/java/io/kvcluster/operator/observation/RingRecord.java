@@ -29,9 +29,7 @@ public sealed interface RingRecord {
                 ring.cluster().equals(cluster)
                         ? new Written(ring)
                         : new Unreadable("the ring belongs to cluster " + ring.cluster());
-            case RingCheck.Invalid invalid ->
-                // The rest of a syntax error is the JSON parser's text.
-                new Unreadable(invalid.message().replaceFirst("(?s)(cannot parse the ring JSON).*", "$1"));
+            case RingCheck.Invalid invalid -> new Unreadable(invalid.problems().getFirst());
         };
     }
 

@@ -46,6 +46,10 @@ public final class Startup {
             Check.WAITING_FOR_MAJORITY,
             Check.WAITING_FOR_MEMBERS);
 
+    /** Their remedies can discard data, so they are not shown while the wait is normal. */
+    private static final Set<Check> SUGGESTING_RECOVERY =
+            Set.of(Check.MEMBER_HELD, Check.QUORUM_RULE, Check.WAITING_FOR_MAJORITY);
+
     private Startup() {}
 
     /** Returns whether the pod is being replaced, or has begun to start recently and shows no sign of a failure. */
@@ -115,7 +119,7 @@ public final class Startup {
 
     private static String remedy(Wait wait, boolean starting) {
         return (starting ? "the pods are starting" : "this is normal for a short time")
-                + (wait.remedy().contains("kv recover") ? "" : ". If it lasts: " + wait.remedy());
+                + (SUGGESTING_RECOVERY.contains(wait.check()) ? "" : ". If it lasts: " + wait.remedy());
     }
 
     /** A new pod waits briefly for its volume, or for its ServiceAccount. */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class CheckedCaller extends Caller {
     private static final byte[] NO_KEY = {};
     private static final String ANONYMOUS = "anonymous";
-    private static final Outcome.NotApplied OVERLOADED = new Outcome.NotApplied(
-            Reason.OVERLOADED, true, "this node has too many tokens to verify; nothing was applied, try again later");
+    private static final Outcome.NotApplied OVERLOADED =
+            new Outcome.NotApplied(Reason.OVERLOADED, true, "this node has too many tokens to verify; try again later");
 
     private record Resolved(Policy policy, Credential credential, Principal principal) {}
 

@@ -118,10 +118,7 @@ public sealed interface Outcome {
         /** The outcome of a request that an earlier attempt may have applied. */
         public Unknown unsettled() {
             return new Unknown(
-                    reason,
-                    message.replace("; nothing was applied", "")
-                            + "; an earlier attempt with this idempotency key may have been applied",
-                    this);
+                    reason, message + "; an earlier attempt with this idempotency key may have been applied", this);
         }
 
         public static NotApplied reusedKey(String idempotencyKey) {
@@ -190,6 +187,11 @@ public sealed interface Outcome {
     record Unknown(Reason reason, String message, @Nullable NotApplied refusal) implements Outcome {
         public Unknown(Reason reason, String message) {
             this(reason, message, null);
+        }
+
+        /** Says for a write what the outcome means. */
+        public static Unknown of(Reason reason, String cause, boolean write) {
+            return new Unknown(reason, write ? cause + "; the write may have been applied" : cause);
         }
     }
 

@@ -114,7 +114,7 @@ public final class TxnEvaluator {
                     ? valueBytes.applyAsLong(condition.key())
                     : 0;
             if (bytes > Limits.TXN_BYTES) {
-                return tooLarge("conditions", i, condition.key(), "read", bytes);
+                return tooLarge("conditions[" + i + "]: ", i, condition.key(), "read", bytes);
             }
         }
         for (int i = 0; i < txn.operations().size(); i++) {
@@ -125,18 +125,23 @@ public final class TxnEvaluator {
                         : 0;
             }
             if (bytes > Limits.TXN_BYTES) {
-                return tooLarge("operations", i, txn.operations().get(i).key(), "read", bytes);
+                return tooLarge(
+                        operationPrefix(txn.operations().size() == 1, i),
+                        i,
+                        txn.operations().get(i).key(),
+                        "read",
+                        bytes);
             }
         }
         return null;
     }
 
-    private static Outcome.NotApplied tooLarge(String list, int index, Key key, String verb, long bytes) {
+    private static Outcome.NotApplied tooLarge(String prefix, int index, Key key, String verb, long bytes) {
         return Outcome.NotApplied.at(
                 new Outcome.FailedItem(index, key, 0),
                 Reason.TXN_TOO_LARGE,
-                list + "[" + index + "]: the values " + verb + " so far have " + bytes
-                        + " bytes, more than the limit of " + Limits.TXN_BYTES,
+                prefix + "the values " + verb + " so far have " + bytes + " bytes, more than the limit of "
+                        + Limits.TXN_BYTES,
                 0);
     }
 
@@ -185,7 +190,8 @@ public final class TxnEvaluator {
             case Transaction.Get _ -> {
                 bytesRead += before == null ? 0 : before.bytes().length;
                 if (bytesRead > Limits.TXN_BYTES) {
-                    return tooLarge("operations", results.size(), key, "read", bytesRead);
+                    return tooLarge(
+                            operationPrefix(hasOneOperation, results.size()), results.size(), key, "read", bytesRead);
                 }
                 results.add(
                         before == null
@@ -221,7 +227,12 @@ public final class TxnEvaluator {
             case Transaction.Call _ -> throw new IllegalArgumentException("a call must be the only operation");
         }
         return bytesWritten > Limits.TXN_BYTES
-                ? tooLarge("operations", results.size() - 1, key, "written", bytesWritten)
+                ? tooLarge(
+                        operationPrefix(hasOneOperation, results.size() - 1),
+                        results.size() - 1,
+                        key,
+                        "written",
+                        bytesWritten)
                 : null;
     }
 
@@ -294,12 +305,16 @@ public final class TxnEvaluator {
         return ttlMillis == 0 ? 0 : nowMillis + ttlMillis;
     }
 
+    private static String operationPrefix(boolean isOnlyOperation, int index) {
+        return isOnlyOperation ? "" : "operations[" + index + "]: ";
+    }
+
     /** The error of the running operation. */
     private Outcome.NotApplied error(Key key, long expiresAtMillis, Reason reason, String cause) {
         return Outcome.NotApplied.at(
                 new Outcome.FailedItem(results.size(), key, expiresAtMillis),
                 reason,
-                hasOneOperation ? cause : "operations[" + results.size() + "]: " + cause,
+                operationPrefix(hasOneOperation, results.size()) + cause,
                 0);
     }
 }

@@ -183,10 +183,8 @@ final class Forward {
                 }
             }
             case TIMEOUT ->
-                execution.complete(new Outcome.Unknown(
-                        Reason.TIMEOUT,
-                        "coordinator " + to.getName() + " did not respond before the deadline"
-                                + (read ? "" : "; the write may have been applied")));
+                execution.complete(Outcome.Unknown.of(
+                        Reason.TIMEOUT, "coordinator " + to.getName() + " did not respond before the deadline", !read));
             case WRONG_EPOCH, NOT_A_REPLICA -> retryWithNewerRing();
             default -> {
                 refusal = why;

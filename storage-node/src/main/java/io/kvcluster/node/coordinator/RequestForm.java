@@ -102,7 +102,11 @@ final class RequestForm {
         return Outcome.NotApplied.at(
                         new Outcome.FailedItem(index, item.key(), item.expiresAtMillis()),
                         error.reason(),
-                        error.message().replaceFirst("\\[" + item.index() + "]", "[" + index + "]"),
+                        index == item.index()
+                                ? error.message()
+                                : (ofCondition ? "conditions[" : "operations[") + index
+                                        + "] failed in an earlier request with this key and another order, as follows: "
+                                        + error.message(),
                         error.version())
                 .with(error.receipt());
     }

@@ -23,15 +23,15 @@ public final class ScriptThreads {
             "scripts are disabled on the leader of the script's first key; wait until spec.resp.scripts or the access rule with Script has reached all nodes");
 
     public static final Outcome.NotApplied QUEUE_FULL = new Outcome.NotApplied(
-            Reason.OVERLOADED, true, "too many scripts are waiting for the node's script threads; nothing was applied");
+            Reason.OVERLOADED, true, "too many scripts are waiting for the node's script threads");
 
     private static final Outcome.NotApplied BUSY = new Outcome.NotApplied(
             Reason.TIMEOUT,
             true,
             "the script did not end before the deadline, after waiting for one of the node's " + THREADS
-                    + " script threads, which other scripts kept busy; nothing was applied");
-    private static final Outcome.NotApplied LATE = new Outcome.NotApplied(
-            Reason.TIMEOUT, true, "the script did not end before the deadline; nothing was applied");
+                    + " script threads, which other scripts kept busy");
+    private static final Outcome.NotApplied LATE =
+            new Outcome.NotApplied(Reason.TIMEOUT, true, "the script did not end before the deadline");
 
     private static final int QUEUE = 4_096;
 

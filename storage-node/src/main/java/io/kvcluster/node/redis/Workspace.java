@@ -56,8 +56,8 @@ final class Workspace {
 
         Abort(Reason reason, String message) {
             super(null, null, false, false);
-            this.instead = new TxnEvaluator.Failed(Outcome.NotApplied.at(
-                    new Outcome.FailedItem(0, null, 0), reason, message + "; nothing was applied", 0));
+            this.instead = new TxnEvaluator.Failed(
+                    Outcome.NotApplied.at(new Outcome.FailedItem(0, null, 0), reason, message, 0));
         }
 
         /** For an error that Redis would not have had. */

@@ -73,11 +73,7 @@ public final class AdmissionControl {
     public InvalidRequest outOfMemory() {
         rejections.increment();
         return new InvalidRequest(
-                Reason.OVERLOADED,
-                "",
-                "",
-                "",
-                "this node has too many request bytes in flight; nothing was applied, try again later");
+                Reason.OVERLOADED, "", "", "", "this node has too many request bytes in flight; try again later");
     }
 
     public void release() {

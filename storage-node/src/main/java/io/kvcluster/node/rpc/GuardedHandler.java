@@ -20,7 +20,8 @@ record GuardedHandler(KeyService next) implements KeyService {
                 throw bug;
             }
             log.error("event=command_failed request_id={}", command.request().requestId(), bug);
-            done.accept(new Outcome.Unknown(Reason.INTERNAL, "internal error; see the node's log for details"));
+            done.accept(Outcome.Unknown.of(
+                    Reason.INTERNAL, "internal error; see the node's log for details", !command.isRead()));
         }
     }
 }

@@ -114,10 +114,7 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
                     unknown.message(),
                     Map.of("refusal", refusal.message()));
         }
-        String message = unknown.message().contains("may have been applied")
-                ? unknown.message()
-                : unknown.message() + "; the write may have been applied";
-        return new Problem(unknown.reason(), Effect.MAYBE_APPLIED, false, message, Map.of());
+        return new Problem(unknown.reason(), Effect.MAYBE_APPLIED, false, unknown.message(), Map.of());
     }
 
     /**
@@ -159,8 +156,7 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
     }
 
     public static Problem overloaded(String cause) {
-        return new Problem(
-                Reason.OVERLOADED, Effect.NONE, true, cause + "; nothing was applied, try again later", Map.of());
+        return new Problem(Reason.OVERLOADED, Effect.NONE, true, cause + "; try again later", Map.of());
     }
 
     public static Problem shuttingDown() {
@@ -174,7 +170,7 @@ public record Problem(Reason reason, Effect effect, boolean retryable, String me
 
     /** An internal error with an unknown outcome. The exception is logged and never included in the response. */
     public static Problem internal(boolean write) {
-        return of(new Outcome.Unknown(Reason.INTERNAL, "internal error; see the node's log for details"), write);
+        return of(Outcome.Unknown.of(Reason.INTERNAL, "internal error; see the node's log for details", write), write);
     }
 
     private static void putUnlessEmpty(Map<String, Object> details, String name, String value) {

@@ -63,12 +63,12 @@ public final class ResponseMemory {
      * @param batch true for a batch, whose writes may have been applied
      */
     public static Problem full(boolean batch) {
-        return batch ? Problem.of(new Outcome.Unknown(FULL.reason(), FULL.message()), true) : Problem.of(FULL);
+        return batch ? Problem.of(Outcome.Unknown.of(FULL.reason(), FULL.message(), true), true) : Problem.of(FULL);
     }
 
     /** Returns the outcome of a transaction whose response does not fit in the budget. */
     public static Outcome insteadOfTransaction(boolean wrote) {
-        return wrote ? new Outcome.Unknown(FULL.reason(), FULL.message()) : FULL;
+        return wrote ? Outcome.Unknown.of(FULL.reason(), FULL.message(), true) : FULL;
     }
 
     /** Returns the size of a key and the result of reading it. */

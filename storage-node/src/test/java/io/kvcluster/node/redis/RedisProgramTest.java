@@ -288,7 +288,7 @@ class RedisProgramTest {
     void whatRedisWouldHaveRunCannotBeCaughtAndDiscardsTheWrites(String script, String cause) {
         assertThat(eval("redis.call('set', KEYS[1], 'v') " + script))
                 .startsWith("INVALID_OPERATION")
-                .contains(cause, "nothing was applied");
+                .contains(cause);
         assertThat(stored).isEmpty();
         assertThat(eval("return redis.call('incr', KEYS[1])")).isEqualTo(":1");
     }
@@ -297,7 +297,7 @@ class RedisProgramTest {
     void aCommandBeyondALimitDiscardsItsTransaction() {
         assertThat(evaluate(() -> false, call("set", "a", "1"), call("setrange", "b", "2000000", "x"))
                         .toString())
-                .contains("more than the limit of 1048576", "nothing was applied");
+                .contains("more than the limit of 1048576");
         assertThat(stored).isEmpty();
     }
 

@@ -93,7 +93,7 @@ final class BodyStream extends InputStream {
                                     "",
                                     "",
                                     "",
-                                    "the body has stalled, and other requests need its memory; nothing was applied, try again later")
+                                    "the body has stalled, and other requests need its memory; try again later")
                             .toException();
                 }
             }

@@ -200,7 +200,6 @@ final class HttpBody {
     }
 
     private static InvalidRequestException incomplete(String cause) {
-        return new InvalidRequest(Reason.INVALID_BODY, "body", "", "", "the body " + cause + "; nothing was applied")
-                .toException();
+        return new InvalidRequest(Reason.INVALID_BODY, "body", "", "", "the body " + cause).toException();
     }
 }

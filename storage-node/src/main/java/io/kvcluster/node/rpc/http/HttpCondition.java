@@ -120,8 +120,7 @@ final class HttpCondition {
         return new Outcome.NotApplied(
                 Reason.OVERLOADED,
                 true,
-                "the key changed " + MAX_ATTEMPTS
-                        + " times while its condition was evaluated; nothing was applied, try again");
+                "the key changed " + MAX_ATTEMPTS + " times while its condition was evaluated; try again");
     }
 
     /** Returns true if a write may need several attempts; see {@link #write}. */

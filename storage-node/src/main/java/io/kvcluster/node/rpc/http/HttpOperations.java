@@ -79,14 +79,14 @@ final class HttpOperations {
     Outcome run(Command command, ResponseMemory.Reservation memory) {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         handler.handle(command, outcome -> done.complete(reserveReadMemory(outcome, memory)));
-        return await(done, command.request().deadlineNanos(), timedOut());
+        return await(done, command.request().deadlineNanos(), timedOut(command));
     }
 
     /** Like {@link #run}. The result completes on the request's thread. */
     CompletableFuture<Outcome> start(Command command, HttpCall call) {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         handler.handle(command, outcome -> done.complete(reserveReadMemory(outcome, call.memory())));
-        return call.thread().resume(done, timeoutNanos(command.request().deadlineNanos()), timedOut());
+        return call.thread().resume(done, timeoutNanos(command.request().deadlineNanos()), timedOut(command));
     }
 
     /** Like {@link #write}. Blocks only if the request has a conditional header. */
@@ -106,7 +106,7 @@ final class HttpOperations {
     List<Outcome> run(List<Command> commands, MemoryLease memory) {
         CompletableFuture<List<Outcome>> done = new CompletableFuture<>();
         BatchExecution.start(handler, commands, memory, done::complete);
-        List<Outcome> allLate = commands.stream().map(command -> timedOut()).toList();
+        List<Outcome> allLate = commands.stream().map(HttpOperations::timedOut).toList();
         return await(done, commands.getFirst().request().deadlineNanos(), allLate);
     }
 
@@ -174,7 +174,7 @@ final class HttpOperations {
         return Math.max(0, deadlines.remainingNanos(deadlineNanos)) + DEADLINE_GRACE_NANOS;
     }
 
-    private static Outcome timedOut() {
-        return new Outcome.Unknown(Reason.TIMEOUT, "the operation timed out");
+    private static Outcome timedOut(Command command) {
+        return Outcome.Unknown.of(Reason.TIMEOUT, "the operation timed out", !command.isRead());
     }
 }

@@ -35,7 +35,7 @@ final class Errors {
 
     static String text(Outcome failure) {
         return switch (failure) {
-            case Outcome.NotApplied refused -> prefix(refused) + " " + refused.reason() + ": " + message(refused);
+            case Outcome.NotApplied refused -> text(refused);
             case Outcome.Unknown unknown -> "UNKNOWN " + unknown.reason() + ": " + unknown.message();
             case Outcome.Applied _, Outcome.Read _, Outcome.Committed _ ->
                 throw new IllegalArgumentException("not a failure");
@@ -49,9 +49,11 @@ final class Errors {
         }
     }
 
-    /** All commands of a transaction are its first operation, so the position says nothing. */
-    private static String message(Outcome.NotApplied refused) {
-        return refused.message().replace("operations[0]: ", "");
+    /** A reply has no field for its effect, so the codes that do not imply it say it in words. */
+    private static String text(Outcome.NotApplied refused) {
+        String prefix = prefix(refused);
+        return prefix + " " + refused.reason() + ": " + refused.message()
+                + (prefix.equals("ERR") || prefix.equals("TRYAGAIN") ? "; nothing was applied" : "");
     }
 
     private static String prefix(Outcome.NotApplied refused) {
@@ -70,8 +72,7 @@ final class Errors {
         return failure instanceof Outcome.NotApplied refused
                 ? new Outcome.Unknown(
                         refused.reason(),
-                        "the command was applied in part, and the next part failed: "
-                                + message(refused).replace("; nothing was applied", ""))
+                        "the command was applied in part, and the next part failed: " + refused.message())
                 : failure;
     }
 

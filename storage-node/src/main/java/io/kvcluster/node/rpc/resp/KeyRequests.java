@@ -52,7 +52,7 @@ final class KeyRequests {
                 case Failed failed
                 when call.keys().size() > 1 && call.command().has(RedisCommand.Trait.SPLITTABLE) ->
                     split(client, call, failed, memory, done);
-                case Failed failed -> done.accept(error(call.command().name(), failed.failure()));
+                case Failed failed -> done.accept(error(call.command().name(), failed));
             }
         });
     }
@@ -60,7 +60,7 @@ final class KeyRequests {
     private void split(Client client, Invocation call, Failed failed, MemoryLease memory, Consumer<Response> done) {
         String name = call.command().name();
         if (!failed.is(Reason.TXN_TOO_LARGE)) {
-            done.accept(error(name, failed.failure()));
+            done.accept(error(name, failed));
         } else if (call.use().writes() && !services.settings().splitLargeTransactions()) {
             done.accept(needsSplit(name, failed));
         } else if (call.command().keys() == RedisCommand.Keys.PAIRS) {
@@ -75,20 +75,23 @@ final class KeyRequests {
     }
 
     private Response needsSplit(String command, Failed tooLarge) {
-        String message = ((Outcome.NotApplied) tooLarge.failure()).message().replace(Programs.SPLIT_ADVICE, "");
-        return error(command, new Outcome.NotApplied(Reason.TXN_TOO_LARGE, false, message + Programs.SPLIT_ADVICE));
+        return error(command, new Failed(tooLarge.failure(), true));
     }
 
     /** Counts a failure that Redis would not have had. */
-    private Response error(String command, Outcome failure) {
-        if (failure instanceof Outcome.NotApplied refused) {
-            if (refused.message().endsWith(Programs.SPLIT_ADVICE)) {
-                services.recordRefusal(command, Refusals.Cause.SPLIT_LARGE_TRANSACTIONS, refused.message());
-            } else if (LIMITS.contains(refused.reason())) {
+    private Response error(String command, Failed failed) {
+        if (failed.failure() instanceof Outcome.NotApplied refused) {
+            if (failed.splitWouldHelp()) {
+                String message = refused.message()
+                        + "; set spec.resp.splitLargeTransactions to run it in parts, which are not atomic together";
+                services.recordRefusal(command, Refusals.Cause.SPLIT_LARGE_TRANSACTIONS, message);
+                return Errors.encode(new Outcome.NotApplied(refused.reason(), refused.retryable(), message));
+            }
+            if (LIMITS.contains(refused.reason())) {
                 services.recordRefusal(command, Refusals.Cause.LIMIT, refused.message());
             }
         }
-        return Errors.encode(failure);
+        return Errors.encode(failed.failure());
     }
 
     void exec(
@@ -105,7 +108,7 @@ final class KeyRequests {
                 case Failed failed
                 when failed.is(Reason.TXN_TOO_LARGE) && watched.isEmpty() ->
                     splitExec(client, commands, failed, memory, done);
-                case Failed failed -> done.accept(error("exec", failed.failure()));
+                case Failed failed -> done.accept(error("exec", failed));
             }
         });
     }
@@ -137,7 +140,7 @@ final class KeyRequests {
             done.accept(
                     failure == null
                             ? Response.of(call.join(collected.replies))
-                            : error(call.command().name(), failure));
+                            : error(call.command().name(), new Failed(failure, snapshot.keptChanging())));
         });
     }
 
@@ -171,7 +174,7 @@ final class KeyRequests {
             Outcome obstacle =
                     excess != null ? Programs.tooLarge(excess) : client.access().check(alone.uses());
             if (obstacle != null) {
-                done.accept(error(name, obstacle));
+                done.accept(error(name, new Failed(obstacle)));
                 return;
             }
         }

@@ -34,14 +34,16 @@ final class Programs {
 
     record Replies(List<byte[]> each) implements Result {}
 
-    record Failed(Outcome failure) implements Result {
+    /** @param splitWouldHelp whether it would have succeeded with {@code spec.resp.splitLargeTransactions} */
+    record Failed(Outcome failure, boolean splitWouldHelp) implements Result {
+        Failed(Outcome failure) {
+            this(failure, false);
+        }
+
         boolean is(Reason reason) {
             return failure instanceof Outcome.NotApplied refused && refused.reason() == reason;
         }
     }
-
-    static final String SPLIT_ADVICE =
-            "; set spec.resp.splitLargeTransactions to run it in parts, which are not atomic together";
 
     private static final Result OK = new Replies(List.of(Reply.OK.encode(false)));
 
@@ -63,13 +65,7 @@ final class Programs {
     }
 
     static Outcome.NotApplied tooLarge(String excess) {
-        return new Outcome.NotApplied(
-                Reason.TXN_TOO_LARGE, false, "the transaction has " + excess + "; nothing was applied");
-    }
-
-    static Outcome.NotApplied splitWouldHelp(String excess) {
-        return new Outcome.NotApplied(
-                Reason.TXN_TOO_LARGE, false, tooLarge(excess).message() + SPLIT_ADVICE);
+        return new Outcome.NotApplied(Reason.TXN_TOO_LARGE, false, "the transaction has " + excess);
     }
 
     /**
@@ -268,11 +264,10 @@ final class Programs {
                 turn = key;
                 services.turns().acquire(key, () -> loop.post(() -> transactInTurn(program)));
             } else if (deadlineNanos - services.clock().nanos() < LAST_RUN_NANOS) {
-                fail(
-                        new Outcome.NotApplied(
-                                Reason.TIMEOUT,
-                                true,
-                                "the script's undeclared keys kept changing until the deadline; pass them in KEYS; nothing was applied"));
+                fail(new Outcome.NotApplied(
+                        Reason.TIMEOUT,
+                        true,
+                        "the script's undeclared keys kept changing until the deadline; pass them in KEYS"));
             } else {
                 transact(program);
             }
@@ -336,7 +331,8 @@ final class Programs {
             Notes notes = Notes.of(results);
             if (!notes.isComplete()) {
                 contended |= !notes.unused.isEmpty();
-                reruns.prepare(new Reruns.Last(client, program, notes, watchedKeys, memory()), this::start, this::fail);
+                reruns.prepare(
+                        new Reruns.Last(client, program, notes, watchedKeys, memory()), this::start, this::finish);
                 return;
             }
             notes.unsupported.forEach(name -> services.recordRefusal(name, Refusals.Cause.UNSUPPORTED, ""));

@@ -49,7 +49,7 @@ final class Reruns {
      */
     record Last(Client client, RedisProgram program, Notes notes, Set<Key> watched, MemoryLease memory) {}
 
-    void prepare(Last last, Consumer<RedisProgram> next, Consumer<Outcome> failed) {
+    void prepare(Last last, Consumer<RedisProgram> next, Consumer<Programs.Failed> failed) {
         Discovery before = last.program().discovery();
         Notes notes = last.notes();
         // A key name may depend on the time. Other scripts get the current one, which never goes back.
@@ -66,7 +66,7 @@ final class Reruns {
             if (failure == null) {
                 ready.run();
             } else {
-                failed.accept(failure);
+                failed.accept(new Programs.Failed(failure));
             }
         };
         if (notes.missing.isEmpty()) {
@@ -86,7 +86,7 @@ final class Reruns {
                 Maps.filterValues(notes.missing, onlyDeleted -> !onlyDeleted).keySet();
         int others = Sets.difference(used, held).size();
         if (others > room && room == 0 && services.settings().splitLargeTransactions()) {
-            failed.accept(
+            done.accept(
                     Programs.tooLarge(
                             "more than " + Limits.TXN_KEYS
                                     + " keys that a script reads or changes; only keys that it deletes without reading them can exceed that limit"));
@@ -97,8 +97,10 @@ final class Reruns {
             addUsable(last, used, Limits.TXN_KEYS, keys);
             defer(last, deleted, deferred, done);
         } else {
-            failed.accept(Programs.splitWouldHelp(
-                    (held.size() + others + deleted.size()) + " keys, more than the limit of " + Limits.TXN_KEYS));
+            failed.accept(new Programs.Failed(
+                    Programs.tooLarge((held.size() + others + deleted.size()) + " keys, more than the limit of "
+                            + Limits.TXN_KEYS),
+                    true));
         }
     }
 
@@ -175,10 +177,7 @@ final class Reruns {
                                 .mapToLong(key -> KEY_BYTES + 2L * key.bytes().length)
                                 .sum())
                 ? null
-                : new Outcome.NotApplied(
-                        Reason.OVERLOADED,
-                        true,
-                        "this node has no memory for the keys of the script; nothing was applied");
+                : new Outcome.NotApplied(Reason.OVERLOADED, true, "this node has no memory for the keys of the script");
     }
 
     private static Outcome tooMany(String verb) {
@@ -187,6 +186,6 @@ final class Reruns {
                 false,
                 "the script " + verb + " more than the limit of " + Discovery.MAX_KEYS + " keys or "
                         + Discovery.MAX_KEY_BYTES
-                        + " bytes of key names; use SCAN and DEL outside of a script; nothing was applied");
+                        + " bytes of key names; use SCAN and DEL outside of a script");
     }
 }

@@ -26,8 +26,7 @@ import java.util.function.Function;
 final class ScriptRequests {
     private static final String DISABLED = "scripts are disabled for this client; " + Refusals.SCRIPTS_ADVICE;
 
-    static final Outcome.NotApplied REVOKED =
-            new Outcome.NotApplied(Reason.FORBIDDEN, false, DISABLED + "; nothing was applied");
+    static final Outcome.NotApplied REVOKED = new Outcome.NotApplied(Reason.FORBIDDEN, false, DISABLED);
 
     private static final byte[] COMPILE_ERROR = ("-" + Scripts.COMPILE_ERROR).getBytes(US_ASCII);
 

@@ -62,6 +62,7 @@ final class Snapshot {
     private long valueBytes;
     private int passes;
     private boolean changed;
+    private boolean keptChanging;
 
     /** @param memory holds the values */
     Snapshot(
@@ -122,16 +123,21 @@ final class Snapshot {
         });
     }
 
+    /** Whether the read failed because no two passes found the same values. */
+    boolean keptChanging() {
+        return keptChanging;
+    }
+
     private void endPass(@Nullable Outcome failure, Consumer<@Nullable Outcome> done) {
         boolean mayTear = passes >= MIN_PASSES && services.settings().splitLargeTransactions();
         if (failure != null || (passes > 1 && !changed) || mayTear) {
             done.accept(failure);
         } else if (passes >= MIN_PASSES && deadlineNanos - services.clock().nanos() < Programs.LAST_RUN_NANOS) {
+            keptChanging = true;
             done.accept(new Outcome.NotApplied(
                     Reason.TIMEOUT,
                     true,
-                    "the " + keys.size() + " keys kept changing, so they could not be read at one instant"
-                            + Programs.SPLIT_ADVICE));
+                    "the " + keys.size() + " keys kept changing, so they could not be read at one instant"));
         } else {
             read(done);
         }

@@ -28,8 +28,8 @@ final class Submitter {
     /** These take an operator's action, or far longer than a deadline. */
     private static final Set<Reason> LASTING = EnumSet.of(Reason.DISK_FULL, Reason.LOADING, Reason.NOT_BUILT);
 
-    private static final Outcome.NotApplied TOO_MANY = new Outcome.NotApplied(
-            Reason.OVERLOADED, true, "this node has too many commands in flight; nothing was applied");
+    private static final Outcome.NotApplied TOO_MANY =
+            new Outcome.NotApplied(Reason.OVERLOADED, true, "this node has too many commands in flight");
 
     private final RespServices services;
     private final Scheduler loop;

@@ -88,7 +88,7 @@ class GrpcMemoryTest {
         large.charge(large.max());
 
         assertThatThrownBy(() -> kv.withCompression(compression).put(put(1 << 20)))
-                .hasMessageContaining("nothing was applied");
+                .hasMessageContaining("try again later");
         assertThat(node.store.receivedCommands).isEmpty();
         assertThat(kv.withCompression(compression).put(put(1_000)).getVersion()).isPositive();
 
