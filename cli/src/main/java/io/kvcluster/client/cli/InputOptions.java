@@ -23,7 +23,7 @@ final class InputOptions {
             names = "--encoding",
             paramLabel = "NAME",
             description =
-                    "Character encoding of a file without a byte order mark, for example windows-1252. Default: UTF-8, unless UTF-16 or UTF-32 is detected.")
+                    "Character encoding of a file without a byte order mark, for example windows-1252 or UTF-16LE. Default: UTF-8.")
     private @Nullable Charset encoding;
 
     @Option(

@@ -1,11 +1,22 @@
 package io.kvcluster.client.records;
 
+import com.google.common.base.CharMatcher;
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.CsvRecordHandler;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import de.siegmar.fastcsv.reader.FieldModifier;
 import java.io.IOException;
-import java.io.StringReader;
+import java.io.PushbackReader;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,14 +30,20 @@ final class CsvRecords implements RecordSource {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
     private static final int MAX_HEADER_LINE = 20;
     private static final int MAX_NAME_LENGTH = 256;
+    /** Exceeds the largest base64 value. */
+    private static final int MAX_CELL_LENGTH = 4 << 20;
+    /** Four times the columns of a spreadsheet. */
+    private static final int MAX_CELLS = 1 << 16;
     /** Column names are case-insensitive. */
     private static final Map<String, String> NAMES = Stream.of(
                     "key", "value", "ttl", "keyEncoding", "encoding", "expiresAt", "valueType")
             .collect(Collectors.toMap(name -> name.toLowerCase(Locale.ROOT), name -> name));
 
-    private final CsvRows rows;
+    private final PushbackReader text;
+    private final Iterator<CsvRecord> rows;
+    private final String fileName;
     private final ReadOptions options;
-    private char separator;
+    private char separator = SEPARATORS[0];
     private List<String> header = List.of();
     private long headerLine;
     private final List<String> linesAboveHeader = new ArrayList<>();
@@ -35,78 +52,135 @@ final class CsvRecords implements RecordSource {
     private long line;
 
     /** @throws IOException if no header is found */
-    CsvRecords(InputText text, String name, ReadOptions options) throws IOException {
-        this.rows = new CsvRows(text);
+    CsvRecords(Reader in, String name, ReadOptions options) throws IOException {
+        this.text = new PushbackReader(in, MAX_HEADER_LINE + 1);
+        this.fileName = name;
         this.options = options;
-        String first = "";
-        while (header.isEmpty() && rows.hasNext() && rows.line() <= MAX_HEADER_LINE) {
-            headerLine = rows.line();
-            String candidate = rows.rawLine();
-            first = first.isBlank() ? candidate : first;
+        String candidate = "";
+        while (header.isEmpty() && headerLine < MAX_HEADER_LINE) {
+            headerLine++;
+            candidate = readLine();
             findHeader(candidate);
-            if (header.isEmpty()) {
+            if (header.isEmpty() && !candidate.isBlank()) {
                 linesAboveHeader.add(candidate);
             }
         }
-        if (header.isEmpty() && !first.isBlank()) {
+        if (header.isEmpty() && !linesAboveHeader.isEmpty()) {
+            String first = linesAboveHeader.getFirst();
             String shown = first.length() > 60 ? first.substring(0, 60) + "…" : first;
             throw new IOException(name + " begins with \"" + shown
                     + "\": it is neither JSON nor CSV with the columns key and value. To add a header: (echo key,value; cat "
                     + name + ") | kv import -   For other formats, see kv import --help");
         }
+        // Empty lines replace those read so far, so that the library counts lines from the start of the file.
+        text.unread("\n".repeat((int) headerLine).toCharArray());
+        boolean spaced = candidate.contains(separator + " ")
+                && !candidate.matches(".*" + Pattern.quote("" + separator) + "[^ ].*");
+        this.rows = format(separator)
+                .trimWhitespacesAroundQuotes(spaced)
+                .build(cells(spaced), text)
+                .iterator();
     }
 
-    private void findHeader(String text) throws IOException {
-        for (char candidate : SEPARATORS) {
-            List<String> names = names(text, candidate);
-            if (names.contains("key") && names.contains("value")) {
-                separator = candidate;
-                header = names;
-                if (text.contains(candidate + " ") && !text.matches(".*" + Pattern.quote("" + candidate) + "[^ ].*")) {
-                    // The header has a space after each separator, as in "key, value".
-                    rows.skipSpacesAfterSeparators();
+    private static CsvReader.CsvReaderBuilder format(char separator) {
+        return CsvReader.builder()
+                .fieldSeparator(separator)
+                .allowUnclosedQuote(false)
+                .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+                .missingFieldStrategy(FieldMismatchStrategy.IGNORE);
+    }
+
+    /** @param spaced whether spaces follow each separator, as in the header {@code key, value} */
+    private static CsvRecordHandler cells(boolean spaced) {
+        FieldModifier spaces = new FieldModifier() {
+            @Override
+            public String modify(long line, int column, boolean quoted, String cell) {
+                if (!quoted && cell.stripLeading().startsWith("\"")) {
+                    throw new CsvParseException("Whitespace precedes the opening quote in column " + (column + 1)
+                            + " (record starting at line " + line + ")");
                 }
+                return spaced && !quoted && column > 0 ? CharMatcher.is(' ').trimLeadingFrom(cell) : cell;
+            }
+        };
+        return CsvRecordHandler.builder()
+                .maxFields(MAX_CELLS)
+                .maxFieldSize(MAX_CELL_LENGTH)
+                .maxRecordSize(4 * MAX_CELL_LENGTH)
+                .fieldModifier(spaces)
+                .build();
+    }
+
+    /** Unlike {@link java.io.BufferedReader#readLine}, limits the length. Returns an empty line at the end. */
+    private String readLine() throws IOException {
+        StringBuilder read = new StringBuilder();
+        int next = text.read();
+        for (; next >= 0 && next != '\n' && next != '\r'; next = text.read()) {
+            if (read.append((char) next).length() > MAX_CELL_LENGTH) {
+                throw new LineException(headerLine, " ", "is longer than " + MAX_CELL_LENGTH + " characters");
+            }
+        }
+        int following = next == '\r' ? text.read() : -1;
+        if (following >= 0 && following != '\n') {
+            text.unread(following);
+        }
+        return read.toString();
+    }
+
+    private void findHeader(String candidate) throws IOException {
+        for (char each : SEPARATORS) {
+            try (CsvReader<CsvRecord> row = format(each).build(cells(false), candidate)) {
+                List<String> names = names(row.stream().flatMap(one -> one.getFields().stream()));
+                if (names.contains("key") && names.contains("value")) {
+                    separator = each;
+                    header = names;
+                }
+            } catch (CsvParseException _) {
+                // A title may have any quotes.
             }
         }
     }
 
-    private static List<String> names(String text, char separator) throws IOException {
-        try (CsvRows one = new CsvRows(new StringReader(text))) {
-            return one.row(separator).stream()
-                    .map(String::strip)
-                    .map(name -> NAMES.getOrDefault(name.toLowerCase(Locale.ROOT), name))
-                    .toList();
-        } catch (IOException notAHeader) {
-            return List.of();
-        }
+    private static List<String> names(Stream<String> cells) {
+        return cells.map(cell -> cell.length() > MAX_NAME_LENGTH ? cell : name(cell))
+                .toList();
+    }
+
+    /** In tables that were concatenated, a byte order mark may precede the quote of a repeated header. */
+    private static String name(String cell) {
+        String name = cell.replace("\uFEFF", "").replace("\"", "").strip();
+        return NAMES.getOrDefault(name.toLowerCase(Locale.ROOT), name);
     }
 
     @Override
     public Optional<Entry> next() throws IOException {
-        while (rows.hasNext()) {
-            line = rows.line();
-            List<String> cells = rows.row(separator);
-            if (!cells.stream().allMatch(String::isBlank) && !skipsAsHeader(cells)) {
-                return Optional.of(entry(cells));
+        try {
+            while (rows.hasNext()) {
+                CsvRecord row = rows.next();
+                line = row.getStartingLineNumber();
+                List<String> cells = row.getFields();
+                if (!cells.stream().allMatch(String::isBlank) && !skipsAsHeader(cells)) {
+                    return Optional.of(entry(cells));
+                }
             }
+            return Optional.empty();
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        } catch (CsvParseException e) {
+            throw new IOException(
+                    fileName + " is not valid CSV: " + e.getMessage()
+                            + ". Enclose a whole cell in quotes, and write a quote inside it as two quotes",
+                    e);
         }
-        return Optional.empty();
     }
 
-    /** Tables that were concatenated repeat the header, often after a byte order mark. */
     private boolean skipsAsHeader(List<String> cells) throws IOException {
-        List<String> names = cells.stream()
-                .map(cell -> cell.length() > MAX_NAME_LENGTH
-                        ? ""
-                        : cell.replace("\uFEFF", "").replace("\"", "").strip())
-                .map(name -> NAMES.getOrDefault(name.toLowerCase(Locale.ROOT), name))
-                .toList();
+        List<String> names = names(cells.stream());
         if (!names.contains("key") || !names.contains("value")) {
             return false;
         }
         if (!names.equals(header)) {
-            throw new IOException("line " + line + ": this header differs from the one in line " + headerLine
-                    + ". Import the tables one by one");
+            throw new LineException(
+                    line, "this header differs from the one in line " + headerLine + ". Import the tables one by one");
         }
         firstRepeatedHeader = repeatedHeaders++ == 0 ? line : firstRepeatedHeader;
         return true;
@@ -116,8 +190,8 @@ final class CsvRecords implements RecordSource {
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         long skipped = linesAboveHeader.stream()
-                .filter(text -> !text.startsWith("sep="))
-                .filter(text -> text.indexOf(separator) > 0)
+                .filter(above -> !above.startsWith("sep="))
+                .filter(above -> above.indexOf(separator) > 0)
                 .count();
         if (skipped > 0) {
             warnings.add(skipped + " line(s) above the header in line " + headerLine
@@ -167,6 +241,6 @@ final class CsvRecords implements RecordSource {
 
     @Override
     public void close() throws IOException {
-        rows.close();
+        text.close();
     }
 }

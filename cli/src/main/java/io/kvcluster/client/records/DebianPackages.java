@@ -8,7 +8,6 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -31,10 +30,7 @@ final class DebianPackages implements RecordSource {
 
     /** Returns whether the input starts like a package index, without consuming it. */
     static boolean matches(BufferedInputStream in) throws IOException {
-        in.mark(BEGIN.length);
-        boolean same = Arrays.equals(in.readNBytes(BEGIN.length), BEGIN);
-        in.reset();
-        return same;
+        return InputBytes.startsWith(in, BEGIN);
     }
 
     @Override
@@ -84,13 +80,14 @@ final class DebianPackages implements RecordSource {
             }
             boolean continues = text.startsWith(" ") || text.startsWith("\t");
             if (continues ? isEmpty() : !FIELD.matcher(text).matches()) {
-                throw new IOException(
-                        "line " + lines.number() + " is not a \"Field: value\" line of a Debian package index: "
+                throw new LineException(
+                        lines.number(),
+                        " ",
+                        "is not a \"Field: value\" line of a Debian package index: "
                                 + text.substring(0, Math.min(60, text.length())));
             }
             if (bytes.size() + line.length > MAX_STANZA_BYTES) {
-                throw new IOException(
-                        "line " + firstLine + ": the stanza is longer than " + MAX_STANZA_BYTES + " bytes");
+                throw new LineException(firstLine, "the stanza is longer than " + MAX_STANZA_BYTES + " bytes");
             }
             bytes.writeBytes(line);
             bytes.write('\n');

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +28,13 @@ final class JsonObjects implements Closeable {
     /** Enough for 32 siblings of 1 MiB in base64. */
     private static final int MAX_RECORD_LENGTH = 48 << 20;
 
-    private final InputText text;
     private final JsonParser parser;
     private long begin = 1;
     private boolean partial;
     private int recordTokens;
     private long recordLength;
 
-    JsonObjects(InputText text) throws IOException {
-        this.text = text;
+    JsonObjects(Reader text) throws IOException {
         this.parser = new JsonParserDelegate(JSON.createParser(text)) {
             @Override
             public @Nullable JsonToken nextToken() throws IOException {
@@ -49,10 +48,12 @@ final class JsonObjects implements Closeable {
     private void limitRecord(int tokenLength) throws IOException {
         recordLength += tokenLength;
         if (++recordTokens > MAX_RECORD_TOKENS || recordLength > MAX_RECORD_LENGTH) {
-            throw new IOException("line " + begin + ": the record has more than "
-                    + (recordLength > MAX_RECORD_LENGTH
-                            ? MAX_RECORD_LENGTH + " characters"
-                            : MAX_RECORD_TOKENS + " names and values"));
+            throw new LineException(
+                    begin,
+                    "the record has more than "
+                            + (recordLength > MAX_RECORD_LENGTH
+                                    ? MAX_RECORD_LENGTH + " characters"
+                                    : MAX_RECORD_TOKENS + " names and values"));
         }
     }
 
@@ -73,13 +74,13 @@ final class JsonObjects implements Closeable {
                         }
                     }
                     default ->
-                        throw new IOException("line " + begin + ": " + parser.getText()
-                                + " found where an object with a key and a value is expected");
+                        throw new LineException(
+                                begin, parser.getText() + " found where an object with a key and a value is expected");
                 }
             }
             return Optional.empty();
         } catch (JsonProcessingException e) {
-            throw new IOException(describeError(e), e);
+            throw invalid(e);
         }
     }
 
@@ -161,33 +162,31 @@ final class JsonObjects implements Closeable {
         partial |= parser.nextToken() == JsonToken.VALUE_TRUE && name.equals("more");
         parser.skipChildren();
         if (!ENVELOPE.contains(name)) {
-            throw new IOException(
-                    "line " + begin + ": \"" + name + "\" next to \"kvs\" is not a field of an etcd export");
+            throw new LineException(begin, "\"" + name + "\" next to \"kvs\" is not a field of an etcd export");
         }
     }
 
-    private String describeError(JsonProcessingException e) {
+    private LineException invalid(JsonProcessingException e) {
         JsonLocation at = e.getLocation();
         long line = at == null ? begin : at.getLineNr();
-        boolean inside = parser.getParsingContext().inObject();
-        String record = line == begin || !inside ? "" : " (in the record that begins in line " + begin + ")";
-        if (e instanceof JsonEOFException) {
-            return "line " + line + record + ": the file ends in the middle of a record. It may be truncated";
-        }
-        if (e instanceof StreamConstraintsException) {
-            return "line " + line + record + ": a string, a number or a name is too long, or the nesting is too deep";
-        }
-        String from = at == null ? "" : text.wordAt(at.getCharOffset());
-        if (from.startsWith("\uFEFF")) {
-            return "line " + line + record
-                    + ": a byte order mark (U+FEFF) is allowed only at the start. Import the files one by one";
-        }
-        return "line " + line + record + ": invalid JSON" + (from.isEmpty() ? "" : " at: " + from);
+        String detail = switch (e) {
+            case JsonEOFException _ -> "the file ends in the middle of a record. It may be truncated";
+            case StreamConstraintsException _ -> "a string, a number or a name is too long, or the nesting is too deep";
+            default -> {
+                // The rest of Jackson's message advises programmers.
+                String found = e.getOriginalMessage().split(": ", 2)[0];
+                yield found.contains("\uFEFF")
+                        ? "a byte order mark (U+FEFF) is allowed only at the start. Import the files one by one"
+                        : "invalid JSON" + (at == null ? "" : " near column " + at.getColumnNr()) + ": " + found;
+            }
+        };
+        return line == begin || !parser.getParsingContext().inObject()
+                ? new LineException(line, detail)
+                : new LineException(line, " ", "(in the record that begins in line " + begin + "): " + detail);
     }
 
     @Override
     public void close() throws IOException {
         parser.close();
-        text.close();
     }
 }

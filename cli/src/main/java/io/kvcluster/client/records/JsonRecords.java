@@ -1,7 +1,9 @@
 package io.kvcluster.client.records;
 
 import com.google.protobuf.ByteString;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -10,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads records from JSON objects, which must all have the same schema. */
 final class JsonRecords implements RecordSource {
+    private static final int MAX_LEADING_WHITESPACE = 1 << 13;
+
     private final JsonObjects objects;
     private final ReadOptions options;
     private @Nullable RecordSchema form;
@@ -19,7 +23,7 @@ final class JsonRecords implements RecordSource {
     private boolean valuesLookEncoded;
     private boolean hasValue;
 
-    JsonRecords(InputText text, ReadOptions options) throws IOException {
+    JsonRecords(Reader text, ReadOptions options) throws IOException {
         this.objects = new JsonObjects(text);
         this.options = options;
         this.form = switch (options.format()) {
@@ -29,6 +33,17 @@ final class JsonRecords implements RecordSource {
             case REDIS -> RecordSchema.REDIS;
             case AUTO, CSV, DEBIAN_PACKAGES -> null;
         };
+    }
+
+    /** Returns whether the text is blank or starts with an object or an array, without consuming it. */
+    static boolean matches(BufferedReader text) throws IOException {
+        text.mark(MAX_LEADING_WHITESPACE);
+        int first = ' ';
+        for (int i = 0; i < MAX_LEADING_WHITESPACE && Character.isWhitespace(first); i++) {
+            first = text.read();
+        }
+        text.reset();
+        return first < 0 || first == '{' || first == '[' || Character.isWhitespace(first);
     }
 
     @Override

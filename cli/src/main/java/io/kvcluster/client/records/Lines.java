@@ -33,7 +33,7 @@ final class Lines implements Closeable {
         ByteArrayOutputStream line = new ByteArrayOutputStream(256);
         for (; read >= 0 && read != '\n'; read = in.read()) {
             if (line.size() == MAX_LINE_BYTES) {
-                throw new IOException("line " + number + " is longer than " + MAX_LINE_BYTES + " bytes");
+                throw new LineException(number, " ", "is longer than " + MAX_LINE_BYTES + " bytes");
             }
             line.write(read);
         }

@@ -26,7 +26,7 @@ public final class Operations {
         List<BatchItem> items = new ArrayList<>();
         long bytes = 0;
         try (JsonObjects objects =
-                new JsonObjects(InputText.decode(DecompressedInput.of(in, name), Optional.empty()))) {
+                new JsonObjects(InputText.decode(InputBytes.decompressed(in, name), Optional.empty()))) {
             for (Optional<RecordFields> next = objects.next(); next.isPresent(); next = objects.next()) {
                 if (items.size() == maxOperations) {
                     throw new IOException("more than " + maxOperations + " operations; for many puts use kv import");

@@ -7,12 +7,12 @@ import java.util.Set;
 /**
  * The settings for parsing an input file.
  *
- * @param encoding the charset of a file without a byte order mark; empty to detect it
+ * @param encoding the charset of a file without a byte order mark; empty for UTF-8
  * @param values the encoding of values, if the format does not define it
  * @param ignored the fields or columns to discard
  */
 public record ReadOptions(InputFormat format, Optional<Charset> encoding, Values values, Set<String> ignored) {
-    /** Detects the format and the charset from the content. */
+    /** Detects the format from the content. */
     public static final ReadOptions DEFAULT =
             new ReadOptions(InputFormat.AUTO, Optional.empty(), Values.TEXT, Set.of());
 

@@ -169,8 +169,10 @@ final class RecordFields {
     }
 
     IOException error(@Nullable String description) {
-        String place = "line " + line + (key.isEmpty() ? "" : ", key '" + Escapes.field(key) + "'");
-        return new IOException(place + ": " + String.valueOf(description).replace("\n", "\\n"));
+        String detail = String.valueOf(description).replace("\n", "\\n");
+        return key.isEmpty()
+                ? new LineException(line, detail)
+                : new LineException(line, ", ", "key '" + Escapes.field(key) + "': " + detail);
     }
 
     static String abbreviate(Field member) {

@@ -1,6 +1,7 @@
 package io.kvcluster.client.records;
 
 import java.io.BufferedInputStream;
+import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,15 +33,16 @@ public interface RecordSource extends Closeable {
      * @throws IOException if the format is not supported
      */
     static RecordSource open(InputStream in, String name, ReadOptions options) throws IOException {
-        BufferedInputStream plain = DecompressedInput.of(in, name);
+        BufferedInputStream plain = InputBytes.decompressed(in, name);
         if (options.format() == InputFormat.DEBIAN_PACKAGES
                 || (options.format() == InputFormat.AUTO && DebianPackages.matches(plain))) {
             return new DebianPackages(plain);
         }
-        InputText text = InputText.decode(plain, options.encoding());
+        BufferedReader text = InputText.decode(plain, options.encoding());
         return switch (options.format()) {
             case CSV -> new CsvRecords(text, name, options);
-            case AUTO -> text.beginsAsJson() ? new JsonRecords(text, options) : new CsvRecords(text, name, options);
+            case AUTO ->
+                JsonRecords.matches(text) ? new JsonRecords(text, options) : new CsvRecords(text, name, options);
             case JSON, CONSUL, ETCD, REDIS, DEBIAN_PACKAGES -> new JsonRecords(text, options);
         };
     }

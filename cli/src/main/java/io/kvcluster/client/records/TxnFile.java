@@ -46,9 +46,8 @@ public record TxnFile(Txn txn, List<ByteString> conditionKeys, List<Operation> o
                     added.add(addOperation(operations.get(i), txn));
                 }
             } catch (IOException | IllegalArgumentException invalid) {
-                throw new IOException(
-                        at + ": " + String.valueOf(invalid.getMessage()).replaceFirst("^line [0-9]+[,:] ", ""),
-                        invalid);
+                String detail = invalid instanceof LineException located ? located.detail() : invalid.getMessage();
+                throw new IOException(at + ": " + detail, invalid);
             }
             return new TxnFile(txn.build(), conditionKeys, added);
         }

@@ -2,7 +2,7 @@
  * Parsers for the input of {@code kv import} and {@code kv batch}.
  *
  * <p>{@link io.kvcluster.client.records.RecordSource#open} builds a pipeline: {@link
- * io.kvcluster.client.records.DecompressedInput} decompresses the file, {@link io.kvcluster.client.records.InputText} decodes
+ * io.kvcluster.client.records.InputBytes} decompresses the file, {@link io.kvcluster.client.records.InputText} decodes
  * it, and a JSON, CSV or Debian reader produces records. A {@link io.kvcluster.client.records.RecordSchema} interprets the
  * fields of each record.
  *

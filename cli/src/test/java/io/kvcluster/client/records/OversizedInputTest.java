@@ -19,9 +19,12 @@ class OversizedInputTest {
 
     @Test
     void csvRow() {
-        assertRejected(input("key,value\na,b", 100_000, _ -> ","), "line 2: the row has more than 65536 cells");
-        assertRejected(
-                input("key,value\na,b", 20, _ -> "," + MEBIBYTE), "line 2: the row has more than 16777216 characters");
+        assertRejected(input("key,value\na,b", 100_000, _ -> ","), "line 2", "65536 fields");
+        assertRejected(input("key,value\na,b", 20, _ -> "," + MEBIBYTE), "line 2", "16777216 characters");
+        assertRejected(input("key,value\na,", 5, _ -> MEBIBYTE), "line 2", "4194304 characters");
+        assertRejected(input("key,value\na,\"", 20, _ -> MEBIBYTE), "line 2", "16777216");
+        assertRejected(input("key, value\na, \"", 20, _ -> MEBIBYTE), "line 2", "16777216");
+        assertRejected(input("title\n", 5, _ -> MEBIBYTE), "line 2 is longer than 4194304 characters");
     }
 
     @Test
@@ -42,14 +45,14 @@ class OversizedInputTest {
         assertRejected(input("Package: a\n", 5, _ -> " " + MEBIBYTE + "\n"), "line 1: the stanza is longer than");
     }
 
-    private static void assertRejected(InputStream in, String message) {
+    private static void assertRejected(InputStream in, String... message) {
         assertThatThrownBy(() -> {
                     try (RecordSource source = RecordSource.open(in, "input", ReadOptions.DEFAULT)) {
                         source.next();
                         source.next();
                     }
                 })
-                .hasMessageStartingWith(message);
+                .hasMessageContainingAll(message);
     }
 
     private static InputStream input(String start, int count, IntFunction<String> part) {

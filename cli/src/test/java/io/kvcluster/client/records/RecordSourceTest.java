@@ -66,33 +66,56 @@ class RecordSourceTest {
     @ParameterizedTest
     @CsvSource({
         "UTF-8, efbbbf",
-        "UTF-8, efbbbfefbbbf",
         "UTF-16LE, fffe",
         "UTF-16BE, feff",
         "UTF-32LE, fffe0000",
-        "UTF-8, ''",
-        "UTF-16LE, ''",
-        "UTF-16BE, ''"
+        "UTF-32BE, 0000feff",
+        "UTF-8, ''"
     })
-    void detectsEncodingFromByteOrderMarkOrZeroBytes(String charset, String mark) throws IOException {
+    void detectsEncodingFromByteOrderMark(String charset, String mark) throws IOException {
         byte[] text = TWO_RECORDS.getBytes(Charset.forName(charset));
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         file.writeBytes(HexFormat.of().parseHex(mark));
         file.writeBytes(text);
         assertThat(read(file.toByteArray(), ReadOptions.DEFAULT))
                 .containsExactly(entry("a", "1"), entry("b", "dr\u00fcben \u20ac"));
-        assertThat(read(gzip(gzip(file.toByteArray())), ReadOptions.DEFAULT)).hasSize(2);
+        assertThat(read(gzip(file.toByteArray()), ReadOptions.DEFAULT)).hasSize(2);
     }
 
-    @Test
-    void rejectsLegacyEncodingUnlessSpecified() throws IOException {
-        byte[] text = TWO_RECORDS.getBytes("windows-1252");
+    @ParameterizedTest
+    @CsvSource({
+        "windows-1252, 'line 2, column 26: the text is not valid UTF-8'",
+        "UTF-16LE, 'line 1: the text has zero bytes'",
+        "UTF-16BE, 'line 1: the text has zero bytes'"
+    })
+    void rejectsOtherEncodingWithoutMarkUnlessSpecified(String charset, String problem) throws IOException {
+        byte[] text = TWO_RECORDS.getBytes(charset);
         assertThatThrownBy(() -> read(text, ReadOptions.DEFAULT))
-                .hasMessage("line 2: byte FC is not valid UTF-8. Specify the file's encoding, for example"
-                        + " with --encoding windows-1252");
+                .isInstanceOf(LineException.class)
+                .hasMessageContainingAll(problem, "--encoding");
         ReadOptions named = new ReadOptions(
-                InputFormat.AUTO, Optional.of(Charset.forName("windows-1252")), ReadOptions.Values.TEXT, Set.of());
+                InputFormat.AUTO, Optional.of(Charset.forName(charset)), ReadOptions.Values.TEXT, Set.of());
         assertThat(read(text, named)).contains(entry("b", "dr\u00fcben \u20ac"));
+    }
+
+    /** A replacement character would make these the same key. */
+    @ParameterizedTest
+    @ValueSource(strings = {"fc", "c0af", "eda080", "e282"})
+    void rejectsMalformedUtf8AtTheEndOfALargeTable(String hex) {
+        byte[] file = ByteString.copyFromUtf8("value,key\r\n" + "1,\u00fc\r\n".repeat(5000) + "1,k")
+                .concat(bytes(hex))
+                .toByteArray();
+        assertThatThrownBy(() -> read(file, ReadOptions.DEFAULT))
+                .isInstanceOf(LineException.class)
+                .hasMessageStartingWith("line 5002, column 4: the text is not valid UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void csvErrorsCountTheLinesOfTitlesAndQuotedCells(String lineEnd) {
+        String table = "A \"title\n\nkey,value\n\na,\"1\n2\"\n".replace("\n", lineEnd);
+        assertThatThrownBy(() -> read(table + "b,1,2")).hasMessageStartingWith("line 7: ");
+        assertThatThrownBy(() -> read(table + "b,\"1")).hasMessageContaining("at line 7)");
     }
 
     /** Each input is ambiguous or cannot be imported without losing data. */
@@ -115,8 +138,8 @@ class RecordSourceTest {
                 "{'key': 'k\\ud83d', 'value': 'v'}                     ~ the key has the unpaired surrogate \\ud83d, which",
                 "{'key': 'k', 'value': 'x\\ud83d\\ude00\\ude00'}       ~ key 'k': the value has the unpaired surrogate \\ude00, which",
                 "{'key': 'k', 'value': 'v', 'flags': 42}               ~ looks like an export of Consul, but earlier records look like records of key and value",
-                "{\"key\": \"k\", value: 1}                            ~ invalid JSON at: value: 1}",
-                "key,value                                             ~ invalid JSON at: key,value",
+                "{\"key\": \"k\", value: 1}                            ~ invalid JSON near column 14: Unexpected character ('v'",
+                "key,value                                             ~ Unrecognized token 'key'",
                 "12                                                    ~ 12 found where an object",
                 "{'key': 'k', 'value                                   ~ the file ends in the middle of a record",
             })
@@ -139,9 +162,10 @@ class RecordSourceTest {
                 "{'header':{},'kvs':[{'key':'YQ==','mod_revision':2}]}                ~ --keys-only",
                 "key,value|a,b,c                                                      ~ line 2: \"c\" is in column 3, which has no name",
                 "key,value,note|a,b,c                                                 ~ line 2, key 'a': \"note\" (\"c\") is an unknown field",
-                "key,value|a,\"b                                                      ~ line 2: a quote begins here and is never closed",
-                "key,value|a, \"b\"                                                   ~ line 2: whitespace precedes the opening quote",
-                "key,value|a,\"b\"c                                                   ~ line 2: the closing quote of a cell is followed by 'c'",
+                "key,value|a,\"b                                                      ~ Unclosed quoted field at end of input (record starting at line 2)",
+                "key,value|a, \"b\"                                                   ~ Whitespace precedes the opening quote in column 2 (record starting at line 2)",
+                "key,value|a,\"b\"c                                                   ~ after closing quote: 'c' (0x63) (record starting at line 2)",
+                "key, value|a, \"b\"c                                                 ~ after closing quote: 'c' (0x63) (record starting at line 2)",
                 "a,1|b,2                                                              ~ input begins with \"a,1\": it is neither JSON nor CSV",
                 "<html>                                                               ~ neither JSON nor CSV",
             })
@@ -206,18 +230,10 @@ class RecordSourceTest {
                 .hasMessageContaining("stanza at line 2");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "04224d18, lz4 -dc input | kv import -",
-        "fd377a585a00, xz -dc",
-        "28b52ffd, zstd -dc",
-        "425a6839, bzip2 -dc",
-        "504b0304, Save a spreadsheet as CSV",
-        "524544495330303131, redis-dump"
-    })
-    void unsupportedFileTypeErrorSuggestsConversion(String begin, String way) {
-        byte[] file = Arrays.copyOf(HexFormat.of().parseHex(begin), 100);
-        assertThatThrownBy(() -> read(file, ReadOptions.DEFAULT)).hasMessageContaining(way);
+    @Test
+    void errorForABinaryFileNamesUnsupportedFileTypes() {
+        byte[] xz = HexFormat.of().parseHex("fd377a585a00");
+        assertThatThrownBy(() -> read(xz, ReadOptions.DEFAULT)).hasMessageContaining("compression other than gzip");
     }
 
     @Test
@@ -255,12 +271,13 @@ class RecordSourceTest {
                         all(source);
                     }
                 })
-                .hasMessage("line 5001: invalid JSON at: v}");
+                .hasMessageStartingWith("line 5001: invalid JSON")
+                .hasMessageEndingWith("Unrecognized token 'v'");
         byte[] latin = (many + "\u00fc").getBytes(ISO_8859_1);
         byte[] mixed = (many).getBytes(UTF_8);
         byte[] end = Arrays.copyOf(mixed, mixed.length + 2);
         end[mixed.length] = latin[latin.length - 1];
-        assertThatThrownBy(() -> read(end, ReadOptions.DEFAULT)).hasMessageContaining("line 5001: byte FC");
+        assertThatThrownBy(() -> read(end, ReadOptions.DEFAULT)).hasMessageContaining("line 5001, column 1: ");
     }
 
     private static List<Entry> read(String text) throws IOException {
