@@ -16,6 +16,7 @@ import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.client.cli.common.ReplicationOption;
 import io.kvcluster.client.cli.common.Table;
+import io.kvcluster.client.records.LineException;
 import io.kvcluster.client.records.Operations;
 import io.kvcluster.ring.Ring;
 import java.io.IOException;
@@ -122,9 +123,8 @@ final class BatchCommand implements Callable<Integer> {
     private List<BatchItem> read() throws IOException {
         try (Input in = Input.open(file)) {
             return Operations.read(in, file, MAX_OPERATIONS);
-        } catch (IOException e) {
-            String message = String.valueOf(e.getMessage());
-            throw message.startsWith("line ") ? new IOException(file + " " + message, e) : e;
+        } catch (LineException e) {
+            throw new IOException(file + " " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import io.kvcluster.client.records.LineException;
 import io.kvcluster.client.records.ReadOptions;
 import io.kvcluster.client.records.RecordSource;
 import java.io.Closeable;
@@ -60,8 +61,7 @@ final class ImportInput implements Closeable {
 
     /** Adds the input's name and the number of stored records to a read error. */
     IOException problem(IOException e, String stored) {
-        String message = String.valueOf(e.getMessage());
-        return new IOException((message.startsWith("line ") ? name + " " : "") + message + "\n" + stored, e);
+        return new IOException((e instanceof LineException ? name + " " : "") + e.getMessage() + "\n" + stored, e);
     }
 
     @Override
