@@ -1,84 +1,46 @@
 package io.kvcluster.client.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.kvcluster.client.cli.common.NativeText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.List;
+import java.util.Arrays;
 
 /**
- * Recovers the exact command-line arguments from {@code /proc}. The JVM decodes arguments with the locale's charset and
- * replaces each undecodable byte with U+FFFD. Without a locale (cron, containers), two different keys could therefore
+ * The JVM replaces each byte of an argument that the locale cannot decode with U+FFFD, so two different keys could
  * become the same key.
  */
 final class Arguments {
-    private static final Path CMDLINE = Path.of("/proc/self/cmdline");
-
     private Arguments() {}
 
-    /** @throws IllegalArgumentException if an argument is not valid in the locale's charset, except for {@code kv lock} */
+    /** @throws IllegalArgumentException if an argument has U+FFFD, except for {@code kv lock} on Linux */
     static String[] exact(String[] decoded) {
-        return exact(decoded, readCmdline(), NativeText.charset());
-    }
-
-    /**
-     * @param cmdline the whole command line as NUL-terminated words; empty if unavailable
-     * @param locale the locale's charset; US-ASCII is treated as UTF-8
-     */
-    static String[] exact(String[] decoded, byte[] cmdline, Charset locale) {
-        List<byte[]> words = words(cmdline);
-        String[] exact = new String[decoded.length];
         for (int i = 0; i < decoded.length; i++) {
-            if (words.size() >= decoded.length) {
-                byte[] word = words.get(words.size() - decoded.length + i);
+            if (decoded[i].contains("\ufffd")) {
+                IllegalArgumentException invalid = new IllegalArgumentException("argument " + (i + 1) + " ("
+                        + decoded[i] + ") has U+FFFD, or bytes that the locale cannot decode."
+                        + " Set LC_ALL=C.UTF-8, or use --base64 for binary keys and values");
+                if (!decoded[0].equals("lock")) {
+                    throw invalid;
+                }
                 // kv lock passes any bytes to its command, and validates its own arguments.
-                exact[i] = decoded[0].equals("lock")
-                        ? NativeText.decode(word)
-                        : decode(word, locale.equals(StandardCharsets.US_ASCII) ? StandardCharsets.UTF_8 : locale, i);
-            } else if (decoded[i].indexOf('\ufffd') >= 0) {
-                throw new IllegalArgumentException("argument " + (i + 1) + " (" + decoded[i]
-                        + ") has characters that the locale cannot decode: set LC_ALL=C.UTF-8, or use --base64");
-            } else {
-                exact[i] = decoded[i];
+                try {
+                    return last(decoded.length, Files.readString(Path.of("/proc/self/cmdline"), ISO_8859_1));
+                } catch (IOException notLinux) {
+                    throw invalid;
+                }
             }
         }
-        return exact;
+        return decoded;
     }
 
-    private static String decode(byte[] word, Charset charset, int index) {
-        try {
-            return charset.newDecoder().decode(ByteBuffer.wrap(word)).toString();
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException(
-                    "argument " + (index + 1) + " is not valid " + charset + ": its bytes are "
-                            + HexFormat.of().formatHex(word) + ". Use --base64 for binary keys and values",
-                    e);
-        }
-    }
-
-    private static List<byte[]> words(byte[] cmdline) {
-        List<byte[]> words = new ArrayList<>();
-        int begin = 0;
-        for (int i = 0; i < cmdline.length; i++) {
-            if (cmdline[i] == 0) {
-                words.add(java.util.Arrays.copyOfRange(cmdline, begin, i));
-                begin = i + 1;
-            }
-        }
-        return words;
-    }
-
-    private static byte[] readCmdline() {
-        try {
-            return Files.readAllBytes(CMDLINE);
-        } catch (IOException notLinux) {
-            return new byte[0];
-        }
+    /** @param cmdline the bytes of NUL-terminated words */
+    static String[] last(int count, String cmdline) {
+        String[] words = cmdline.split("\0", -1);
+        return Arrays.stream(words, words.length - 1 - count, words.length - 1)
+                .map(word -> NativeText.decode(word.getBytes(ISO_8859_1)))
+                .toArray(String[]::new);
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the CLI as a separate process with its output redirected to a file and an ASCII-only locale, as under cron. */
+/** Runs the CLI as a separate process with its output redirected to a file. */
 @Tag("tier2")
 class KvProcessTest {
     @TempDir
@@ -25,13 +25,26 @@ class KvProcessTest {
 
     private final FakeCluster cluster = FakeCluster.onLoopback(1);
 
+    private String locale = "C.UTF-8";
+    private int expectedCode;
+
     @AfterEach
     void close() {
         cluster.close();
     }
 
+    /** bin/kv replaces an ASCII locale, but that fails on a system without C.UTF-8. */
     @Test
-    void nonAsciiKeysStayDistinctWithoutUtf8Locale() throws Exception {
+    void aKeyThatTheLocaleCannotDecodeIsRejected() throws Exception {
+        locale = "C";
+        expectedCode = 2;
+        kv("put", "\u043a\u043b\u044e\u0447", "a");
+        assertThat(Files.readString(directory.resolve("err"))).contains("argument 2", "LC_ALL=C.UTF-8");
+        assertThat(cluster.node(0).map()).isEmpty();
+    }
+
+    @Test
+    void nonAsciiKeysStayDistinct() throws Exception {
         assertThat(kv("put", "\u043a\u043b\u044e\u0447", "a")).startsWith("put of".getBytes(UTF_8));
         assertThat(kv("put", "\u043a\u043b\u0438\u0447", "\u20ac")).startsWith("put of".getBytes(UTF_8));
         assertThat(cluster.node(0).map().keySet())
@@ -82,10 +95,10 @@ class KvProcessTest {
                 .redirectErrorStream(mergeStreams)
                 .redirectOutput(out.toFile())
                 .redirectError(directory.resolve("err").toFile());
-        kv.environment().put("LC_ALL", "C");
+        kv.environment().put("LC_ALL", locale);
         kv.environment().put("KV_SERVER", cluster.seed(0).toString());
         int code = kv.start().waitFor();
-        assertThat(code).as(Files.readString(directory.resolve("err"))).isZero();
+        assertThat(code).as(Files.readString(directory.resolve("err"))).isEqualTo(expectedCode);
         return Files.readAllBytes(out);
     }
 }
