@@ -10,7 +10,6 @@ import io.kvcluster.client.records.Escapes;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -96,7 +95,7 @@ public final class ExportFile implements Closeable {
                         file + " has " + lines.size() + " bytes, but " + progressFile + " records " + progress.bytes()
                                 + ": the file was changed after the export. Remove both files, then export again");
             }
-            boolean compressed = file.toString().endsWith(".gz") && (progress.bytes() == 0 || isGzip(file));
+            boolean compressed = file.toString().endsWith(".gz");
             lines.truncate(progress.bytes());
             lines.position(progress.bytes());
             ExportFile opened = new ExportFile(progressFile, lines, compressed, progress);
@@ -105,13 +104,6 @@ public final class ExportFile implements Closeable {
         } catch (IOException e) {
             lines.close();
             throw e;
-        }
-    }
-
-    /** Earlier releases wrote plain text even to a .gz file. A resumed export must keep the existing format. */
-    private static boolean isGzip(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.read() == 0x1f && in.read() == 0x8b;
         }
     }
 
