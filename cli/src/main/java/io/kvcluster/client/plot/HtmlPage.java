@@ -1,5 +1,7 @@
 package io.kvcluster.client.plot;
 
+import static com.google.common.html.HtmlEscapers.htmlEscaper;
+
 import java.util.List;
 import java.util.Locale;
 
@@ -26,7 +28,7 @@ public final class HtmlPage {
 
     public HtmlPage(String title) {
         html.append("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>")
-                .append(escape(title))
+                .append(htmlEscaper().escape(title))
                 .append("</title><meta name=\"viewport\" content=\"width=device-width,initial-scale=1\"><style>\n")
                 .append(STYLE)
                 .append("</style></head><body><main>\n");
@@ -42,7 +44,7 @@ public final class HtmlPage {
     public HtmlPage add(String format, Object... values) {
         Object[] safe = new Object[values.length];
         for (int i = 0; i < values.length; i++) {
-            safe[i] = values[i] instanceof Number ? values[i] : escape(String.valueOf(values[i]));
+            safe[i] = values[i] instanceof Number ? values[i] : htmlEscaper().escape(String.valueOf(values[i]));
         }
         html.append(String.format(Locale.ROOT, format, safe)).append('\n');
         return this;
@@ -62,12 +64,5 @@ public final class HtmlPage {
 
     public String end() {
         return html + "</main></body></html>\n";
-    }
-
-    private static String escape(String text) {
-        return text.replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replace("\"", "&quot;");
     }
 }
