@@ -1,8 +1,7 @@
 package io.kvcluster.operator.console;
 
+import com.google.common.base.Utf8;
 import io.kvcluster.operator.console.Problem.Reason;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -119,12 +118,7 @@ final class Query {
     }
 
     private String utf8(String name, byte[] bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException malformed) {
+        if (!Utf8.isWellFormed(bytes)) {
             throw Problem.of(
                             Reason.INVALID_KEY_ENCODING,
                             name,
@@ -132,6 +126,7 @@ final class Query {
                             "UTF-8; send a binary key as base64url with keyEncoding=base64url")
                     .toException();
         }
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     private static byte[] decoded(String text) {

@@ -1,18 +1,16 @@
 package io.kvcluster.node.rpc.http;
 
 import io.kvcluster.node.command.Reason;
-import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -23,10 +21,8 @@ import java.util.Optional;
  * @param declaredCharset the charset parameter; empty if absent
  */
 record MediaType(String name, String declaredCharset) {
-    private static final int[][] BYTE_ORDER_MARKS = {{0xEF, 0xBB, 0xBF}, {0xFE, 0xFF}, {0xFF, 0xFE}};
-    private static final Charset[] BOM_CHARSETS = {
-        StandardCharsets.UTF_8, StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE
-    };
+    private static final List<Charset> MARKED_CHARSETS =
+            List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE);
 
     /** Type, parameter and charset names are case-insensitive (RFC 9110, 8.3). */
     static MediaType of(Optional<String> header) {
@@ -59,49 +55,35 @@ record MediaType(String name, String declaredCharset) {
      * Decodes the body and strips its byte order mark. The charset comes from the mark, then the header, and defaults
      * to UTF-8.
      *
-     * @throws io.kvcluster.node.wire.InvalidRequestException if the charset is unsupported or the body is not valid in it
+     * @throws io.kvcluster.node.wire.InvalidRequestException if the charset is unsupported; the reader
+     *     throws it if the body is not valid in the charset
      */
     Reader text(byte[] body) {
-        int mark = bomIndex(body);
-        int from = mark < 0 ? 0 : BYTE_ORDER_MARKS[mark].length;
-        Charset charset = mark < 0 ? charset() : BOM_CHARSETS[mark];
-        try {
-            // Checked first and in pieces, because the whole text would take several times the size of the body.
-            CharsetDecoder decoder = charset.newDecoder();
-            ByteBuffer bytes = ByteBuffer.wrap(body, from, body.length - from);
-            if (body.length <= RpcLimits.SMALL_REQUEST_BYTES) {
-                return Reader.of(decoder.decode(bytes).toString());
+        for (Charset marked : MARKED_CHARSETS) {
+            byte[] mark = "\uFEFF".getBytes(marked);
+            if (Arrays.equals(body, 0, Math.min(mark.length, body.length), mark, 0, mark.length)) {
+                return decode(body, mark.length, marked);
             }
-            CharBuffer piece = CharBuffer.allocate(4096);
-            CoderResult result;
-            do {
-                result = decoder.decode(bytes, piece.clear(), true);
-            } while (result.isOverflow());
-            if (result.isError()) {
-                result.throwException();
-            }
-            return new InputStreamReader(new ByteArrayInputStream(body, from, body.length - from), charset);
-        } catch (CharacterCodingException e) {
-            throw HttpJson.invalid(
-                    "body",
-                    "",
-                    charset.name(),
-                    "the body is not valid " + charset.name()
-                            + "; send binary data with Content-Type application/octet-stream, or as base64");
         }
+        return decode(body, 0, charset());
     }
 
-    private static int bomIndex(byte[] body) {
-        for (int i = 0; i < BYTE_ORDER_MARKS.length; i++) {
-            boolean here = body.length >= BYTE_ORDER_MARKS[i].length;
-            for (int j = 0; here && j < BYTE_ORDER_MARKS[i].length; j++) {
-                here = (body[j] & 0xFF) == BYTE_ORDER_MARKS[i][j];
+    private static Reader decode(byte[] body, int from, Charset charset) {
+        return new InputStreamReader(new ByteArrayInputStream(body, from, body.length - from), charset.newDecoder()) {
+            @Override
+            public int read(char[] into, int offset, int length) throws IOException {
+                try {
+                    return super.read(into, offset, length);
+                } catch (CharacterCodingException _) {
+                    throw HttpJson.invalid(
+                            "body",
+                            "",
+                            charset.name(),
+                            "the body is not valid " + charset.name()
+                                    + "; send binary data with Content-Type application/octet-stream, or as base64");
+                }
             }
-            if (here) {
-                return i;
-            }
-        }
-        return -1;
+        };
     }
 
     private Charset charset() {

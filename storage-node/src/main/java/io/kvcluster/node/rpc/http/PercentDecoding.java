@@ -1,41 +1,28 @@
 package io.kvcluster.node.rpc.http;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
+import com.google.common.base.Utf8;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Strict percent-decoding (RFC 3986) and UTF-8 decoding. Malformed input is never replaced, because that could map two
  * keys to one.
  */
 final class PercentDecoding {
+    private static final Pattern MALFORMED = Pattern.compile("[^!-~]|%(?!\\p{XDigit}{2})");
+
     private PercentDecoding() {}
 
     /** Returns empty if the text has a '%' without two hex digits, or a character that must be encoded. */
     static Optional<byte[]> bytes(String raw, boolean plusIsSpace) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(raw.length());
-        for (int i = 0; i < raw.length(); i++) {
-            char c = raw.charAt(i);
-            if (c == '%') {
-                boolean complete = i + 2 < raw.length();
-                int high = complete ? hex(raw.charAt(i + 1)) : -1;
-                int low = complete ? hex(raw.charAt(i + 2)) : -1;
-                if (high < 0 || low < 0) {
-                    return Optional.empty();
-                }
-                out.write(high << 4 | low);
-                i += 2;
-            } else if (c <= 0x20 || c >= 0x7f) {
-                return Optional.empty();
-            } else {
-                out.write(c == '+' && plusIsSpace ? ' ' : c);
-            }
+        if (MALFORMED.matcher(raw).find()) {
+            return Optional.empty();
         }
-        return Optional.of(out.toByteArray());
+        String bytes = URLDecoder.decode(plusIsSpace ? raw : raw.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+        return Optional.of(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Shows bytes as a client probably wrote them in the URL. */
@@ -51,22 +38,8 @@ final class PercentDecoding {
         return text.toString();
     }
 
-    /** Unlike Character.digit, accepts only ASCII. */
-    private static int hex(char c) {
-        return c < 0x80 ? Character.digit(c, 16) : -1;
-    }
-
     /** Returns empty if the bytes are not valid UTF-8. */
     static Optional<String> utf8(byte[] bytes) {
-        try {
-            return Optional.of(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString());
-        } catch (CharacterCodingException malformed) {
-            return Optional.empty();
-        }
+        return Utf8.isWellFormed(bytes) ? Optional.of(new String(bytes, StandardCharsets.UTF_8)) : Optional.empty();
     }
 }
