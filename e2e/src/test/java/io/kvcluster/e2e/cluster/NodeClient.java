@@ -130,11 +130,6 @@ public record NodeClient(String name, PodAddress address, Optional<Credentials> 
         return send("DELETE", kv(key, parameters), new byte[0], Map.of());
     }
 
-    /** Deletes with the causal context of an earlier response. */
-    public Response deleteAfter(String context, String key, String parameters) {
-        return send("DELETE", kv(key, parameters), new byte[0], Map.of("X-KV-Context", context));
-    }
-
     public Response post(String path, String json) {
         return post(path, json, Map.of("Content-Type", "application/json"));
     }

@@ -61,7 +61,6 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
     final ReadMemory readMemory;
     private final Supplier<ConflictPolicy> policies;
     private final Supplier<@Nullable Ring> rings;
-    private final GroupLeaders groups;
     private final Protocol quorums;
     private final Protocol strong;
     private final Protocol singleLeader;
@@ -85,7 +84,6 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
             SynchronousLink link,
             List<Loop> loops) {
         this.link = link;
-        this.groups = groups;
         this.node = node;
         this.rings = rings;
         this.policies = policies;
