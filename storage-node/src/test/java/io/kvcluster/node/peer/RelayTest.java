@@ -1,7 +1,5 @@
 package io.kvcluster.node.peer;
 
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import static io.kvcluster.node.peer.PeerCluster.storeIdOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +18,8 @@ import io.kvcluster.ring.ProtocolLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Node a sends requests to b, and c can relay them. */
 class RelayTest {
     private static final String RESPONSE = "";
-    private static final RingTable RING = RingTable.newBuilder().setProtocol(ProtocolLevel.NEWEST.toField()).build();
+    private static final RingTable RING =
+            RingTable.newBuilder().setProtocol(ProtocolLevel.NEWEST.toField()).build();
     private static final long DETECTION_MILLIS = 3_000;
 
     private final PeerCluster cluster = new PeerCluster(1).start("a", "b", "c");

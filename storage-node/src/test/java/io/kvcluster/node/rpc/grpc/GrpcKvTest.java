@@ -186,7 +186,7 @@ class GrpcKvTest {
 
     @Test
     void aWriteWithUnknownOutcomeReportsThatItMayHaveBeenApplied() throws Exception {
-        node.store.respondWith(new Outcome.Unknown(Reason.TIMEOUT, "1 of 2 replicas acknowledged in time"));
+        node.store.respondWith(Outcome.Unknown.of(Reason.TIMEOUT, "1 of 2 replicas acknowledged in time", true));
         var timeout = catchThrowableOfType(StatusRuntimeException.class, () -> kv.put(put()));
         assertThat(timeout.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
         assertThat(timeout.getStatus().getDescription())

@@ -210,16 +210,15 @@ class GrpcRemoteClusterTest {
     }
 
     @Test
-    void aReleaseWithoutLinksIsNamed() throws Exception {
-        Server released = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+    void aPortWithoutLinksIsNamed() throws Exception {
+        Server other = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .build()
                 .start();
         try {
-            String address = "127.0.0.1:" + released.getPort();
-            assertThat(cause(handshake(address, LONG)))
-                    .startsWith("the cluster at " + address + " runs a release without links");
+            String address = "127.0.0.1:" + other.getPort();
+            assertThat(cause(handshake(address, LONG))).startsWith(address + " does not serve links");
         } finally {
-            released.shutdownNow();
+            other.shutdownNow();
         }
     }
 

@@ -283,7 +283,7 @@ class HttpKvTest {
 
     @Test
     void aWriteWithUnknownOutcomeReportsThatItMayHaveBeenApplied() throws Exception {
-        node.store.respondWith(new Outcome.Unknown(Reason.PEER_LOST, "the coordinator went away"));
+        node.store.respondWith(Outcome.Unknown.of(Reason.PEER_LOST, "the coordinator went away", true));
         var answer = put("/kv/a", "{\"value\":\"v\"}");
         assertThat(answer.statusCode()).isEqualTo(504);
         assertThat(json(answer).get("mayHaveBeenApplied").booleanValue()).isTrue();

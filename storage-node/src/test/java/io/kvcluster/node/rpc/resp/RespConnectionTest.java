@@ -481,18 +481,18 @@ class RespConnectionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "READ_ONLY,false,-READONLY",
-        "DISK_FULL,true,-OOM",
-        "LOADING,true,-LOADING",
-        "FORBIDDEN,false,-NOPERM",
-        "UNAUTHENTICATED,false,-NOAUTH",
-        "NOT_BUILT,true,-TRYAGAIN",
-        "MULTI_WRITER_KEY,false,-ERR"
+        "READ_ONLY,false,-READONLY,why",
+        "DISK_FULL,true,-OOM,why",
+        "LOADING,true,-LOADING,why",
+        "FORBIDDEN,false,-NOPERM,why",
+        "UNAUTHENTICATED,false,-NOAUTH,why",
+        "NOT_BUILT,true,-TRYAGAIN,why; nothing was applied",
+        "MULTI_WRITER_KEY,false,-ERR,why; nothing was applied"
     })
-    void eachRefusalHasItsPrefix(Reason reason, boolean retryable, String prefix) {
+    void eachRefusalHasItsPrefix(Reason reason, boolean retryable, String prefix, String text) {
         MemoryConnection client = connect().send("SET a 1");
         respond(0, new Outcome.NotApplied(reason, retryable, "why"));
-        assertThat(client.replies()).containsExactly(prefix + " " + reason + ": why");
+        assertThat(client.replies()).containsExactly(prefix + " " + reason + ": " + text);
     }
 
     @Test
