@@ -210,7 +210,7 @@ public enum PlantedFault {
             patch("transaction.ReceiptExpiry", "return firstAttemptMillis != 0", "return firstAttemptMillis < 0")),
     RECEIPTS_HAVE_NO_QUOTA(patch("transaction.ReceiptQuota", "usedBytes < largeLimitBytes()", "true")),
     RESTRICTION_HIDES_RECEIPT(patch("coordinator.Execution", "!coordinator.mayHaveReceipts() ||", "ring != null ||")),
-    DRAIN_OMITS_RECEIPTS(patch("link.Sender", "return link.isPrimary()", "return ring == null")),
+    DRAIN_OMITS_RECEIPTS(patch("link.Sender", "return link.isPrimary()", "return false")),
     PROMOTION_IGNORES_BUDGET(patch("consensus.PromotionBudget", "spare >= AMPLE_BYTES ||", "key != null ||")),
     FULL_DISK_RETAINS_ENTRIES(patch("consensus.RaftReplica", "compact(Event.LeftBehind.ANY);", "")),
     STATE_TRANSFER_NEEDS_SPACE(patch("replica.RepairWrites", "? SpacePriority.READ_REPAIR", "? SpacePriority.NORMAL")),
