@@ -23,8 +23,8 @@ import java.util.Optional;
  */
 final class InputText extends InputStreamReader {
     private static final String ADVICE =
-            ". Specify the file's encoding, for example with --encoding windows-1252 or UTF-16LE."
-                    + " Spreadsheets, Redis snapshots and compression other than gzip are not supported";
+            ". If it is text, specify its encoding, for example with --encoding windows-1252. Unpack a zip"
+                    + " file or another archive first, and save a spreadsheet as CSV. Redis snapshots are not supported";
 
     private final Charset charset;
     private long line = 1;
@@ -48,7 +48,9 @@ final class InputText extends InputStreamReader {
         }
         // ASCII text in UTF-16 or UTF-32 is also valid UTF-8, so the decoder would not report it.
         if (requested.isEmpty() && Bytes.contains(InputBytes.peek(in, 2), (byte) 0)) {
-            throw new LineException(1, "the text has zero bytes, so it is not UTF-8" + ADVICE);
+            throw new LineException(
+                    1,
+                    "the text has zero bytes, so it is not UTF-8. For UTF-16 without a byte order mark, use --encoding UTF-16LE or UTF-16BE");
         }
         return new BufferedReader(new InputText(in, requested.orElse(UTF_8)));
     }
