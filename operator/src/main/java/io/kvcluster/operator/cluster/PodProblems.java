@@ -1,5 +1,6 @@
 package io.kvcluster.operator.cluster;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
@@ -11,6 +12,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
 import io.kvcluster.operator.observation.Wait;
 import io.kvcluster.operator.resources.Names;
+import io.kvcluster.ring.ProtocolLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -69,7 +71,7 @@ final class PodProblems {
                     .pod(name)
                     .filter(pod -> !pod.isReady() && pod.pod().getMetadata().getDeletionTimestamp() == null)
                     .filter(pod -> !observation.isWarmingUp(pod)) // it has recovered from its last exit
-                    .flatMap(PodProblems::of)
+                    .flatMap(pod -> of(pod).map(problem -> withDowngradeAdvice(observation, pod, problem)))
                     .ifPresent(problem -> {
                         pods.computeIfAbsent(problem.withoutDetail(), _ -> new ArrayList<>())
                                 .add(name);
@@ -81,6 +83,36 @@ final class PodProblems {
                 "Pod/" + names.getFirst(),
                 describe(problem, names) + details.getOrDefault(problem, ""),
                 problem.remedy())));
+    }
+
+    /** A node of the previous release calls a ring with a protocol level damaged, and exits before it can report its release. */
+    private static PodProblem withDowngradeAdvice(Observation observation, PodView pod, PodProblem problem) {
+        boolean mayBeDowngraded = problem.check() == Check.POD_ENDS
+                && observation
+                        .ring()
+                        .filter(ring -> !ring.level().equals(ProtocolLevel.OLDEST))
+                        .isPresent()
+                && observation.pods().values().stream()
+                        .filter(PodView::isReady)
+                        .anyMatch(other -> !image(other).equals(image(pod)));
+        return mayBeDowngraded
+                ? new PodProblem(
+                        problem.check(),
+                        problem.cause(),
+                        "if the pod's new image is of release " + ProtocolLevel.OLDEST_RELEASE
+                                + " or older, it cannot read the cluster's ring, and its volume is intact: set spec.image back. Otherwise "
+                                + problem.remedy())
+                : problem;
+    }
+
+    private static Optional<String> image(PodView pod) {
+        return container(pod, Names.CONTAINER).map(Container::getImage).findFirst();
+    }
+
+    private static Stream<Container> container(PodView pod, String name) {
+        return Stream.ofNullable(pod.pod().getSpec())
+                .flatMap(spec -> spec.getContainers().stream())
+                .filter(each -> each.getName().equals(name));
     }
 
     private static String describe(PodProblem problem, List<String> names) {
@@ -168,11 +200,9 @@ final class PodProblems {
     }
 
     private static String limit(PodView pod, String container) {
-        return Stream.ofNullable(pod.pod().getSpec())
-                .flatMap(spec -> spec.getContainers().stream())
-                .filter(each -> each.getName().equals(container)
-                        && each.getResources() != null
-                        && each.getResources().getLimits() != null)
+        return container(pod, container)
+                .filter(each ->
+                        each.getResources() != null && each.getResources().getLimits() != null)
                 .flatMap(each ->
                         Stream.ofNullable(each.getResources().getLimits().get("memory")))
                 .map(limit -> ", " + limit)

@@ -139,6 +139,33 @@ class PodProblemsTest {
     }
 
     @Test
+    void aPodThatEndsWithAnotherImageMayHaveBeenDowngraded() {
+        FakeKubernetes world = container(
+                FakeKubernetes.settled(SPEC),
+                "demo-1",
+                new ContainerStatusBuilder()
+                        .withNewState()
+                        .withNewTerminated()
+                        .withExitCode(1)
+                        .endTerminated()
+                        .endState());
+        assertThat(problems(world).getFirst().remedy()).startsWith("fix the reported error");
+
+        world.pod(
+                "demo-1",
+                old -> new PodBuilder(old)
+                        .withNewSpec()
+                        .addNewContainer()
+                        .withName("storage-node")
+                        .withImage("node:old")
+                        .endContainer()
+                        .endSpec()
+                        .build());
+
+        assertThat(problems(world).getFirst().remedy()).contains("set spec.image back", "fix the reported error");
+    }
+
+    @Test
     void anEarlierExitIsNoProblemOnceTheNodeWarmsUp() {
         FakeKubernetes world = container(
                 FakeKubernetes.settled(SPEC),
