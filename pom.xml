@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.kvcluster</groupId>
   <artifactId>kvcluster</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>kvcluster</name>
   <description>A replicated key-value store with a Kubernetes operator</description>

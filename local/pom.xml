@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.kvcluster</groupId>
     <artifactId>kvcluster</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>local</artifactId>
   <description>One-machine mode (kv local): Kubernetes controllers, a kubelet that runs pods as processes, and an in-process operator.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.kvcluster</groupId>
     <artifactId>kvcluster</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>raft</artifactId>
   <description>The Raft protocol of one group, without clock, thread, disk or network. Needs the JDK alone.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.kvcluster</groupId>
     <artifactId>kvcluster</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>resolver</artifactId>
   <description>The interface for custom conflict resolvers, and a test kit for implementations.</description>

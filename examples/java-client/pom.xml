@@ -7,7 +7,7 @@
   <artifactId>java-client</artifactId>
   <version>1</version>
   <properties>
-    <kvcluster.version>1.0.0</kvcluster.version>
+    <kvcluster.version>1.1.0-SNAPSHOT</kvcluster.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

@@ -13,7 +13,7 @@
   <artifactId>spring-boot</artifactId>
   <version>1</version>
   <properties>
-    <kvcluster.version>1.0.0</kvcluster.version>
+    <kvcluster.version>1.1.0-SNAPSHOT</kvcluster.version>
     <java.version>25</java.version>
   </properties>
   <dependencies>
