@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "30"
+    kvcluster.io/revision: "31"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1250,6 +1250,11 @@ spec:
                           maxLength: 64
                           minLength: 1
                           type: string
+                        prefix:
+                          description: Always rejected; use prefixes.
+                          items:
+                            type: string
+                          type: array
                         prefixes:
                           description: Restricts Read and Write to the keys with these
                             prefixes, which are literal and have no wildcards. A rule
@@ -1367,6 +1372,11 @@ spec:
                           prefixes
                         reason: FieldValueInvalid
                         rule: '!has(self.prefixes) || !has(self.allKeys) || !self.allKeys'
+                      - fieldPath: .prefix
+                        message: spec.security.access.prefix is not supported; use
+                          prefixes
+                        reason: FieldValueInvalid
+                        rule: '!has(self.prefix)'
                     maxItems: 256
                     type: array
                     x-kubernetes-validations:

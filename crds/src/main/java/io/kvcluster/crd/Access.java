@@ -47,6 +47,11 @@ import org.jspecify.annotations.Nullable;
         fieldPath = ".allKeys",
         reason = "FieldValueInvalid",
         message = Access.TWO_SCOPES)
+@ValidationRule(
+        value = "!has(self.prefix)",
+        fieldPath = ".prefix",
+        reason = "FieldValueInvalid",
+        message = Access.MISSPELLED_PREFIXES)
 public record Access(
         @JsonPropertyDescription(
                 "A ServiceAccount as NAMESPACE/NAME, or all ServiceAccounts of a namespace as NAMESPACE/*. Callers send a projected token with the audience kvcluster.io/NAMESPACE/NAME of the cluster.")
@@ -93,7 +98,10 @@ public record Access(
                 message = "spec.security.access.prefixes must have 1 to 128 bytes each; use allKeys to allow all keys")
         List<String> prefixes,
 
-        @JsonPropertyDescription("If true, Read and Write apply to all keys. Not allowed with prefixes.") @Nullable Boolean allKeys) {
+        @JsonPropertyDescription("If true, Read and Write apply to all keys. Not allowed with prefixes.") @Nullable Boolean allKeys,
+
+        @JsonPropertyDescription("Always rejected; use prefixes.") @Nullable List<String> prefix) {
+    public static final String MISSPELLED_PREFIXES = "spec.security.access.prefix is not supported; use prefixes";
     public static final String NEEDS_TOKEN =
             "spec.security.access.tokenSha256 or secret is required with user, but not both, and neither is allowed without user";
     public static final String NEEDS_SCOPE =

@@ -844,6 +844,10 @@ cases:
   spec: {security: {access: [{certificate: edge, allow: [Write], allKeys: false}]}}
   verdict: refused
   message: ["spec.security.access needs prefixes or allKeys: true"]
+- title: "a rule with prefix instead of prefixes"
+  spec: {security: {access: [{certificate: edge, allow: [Read], prefix: [orders/], allKeys: true}]}}
+  verdict: refused
+  message: ["spec.security.access.prefix is not supported; use prefixes"]
 - title: "a rule with prefixes and allKeys"
   spec: {security: {access: [{certificate: edge, allow: [Read], prefixes: [a/], allKeys: true}]}}
   verdict: refused

@@ -131,6 +131,7 @@ final class SecuritySpecRules {
                 !access.allow().isEmpty() && access.allow().size() <= 5,
                 rule + "spec.security.access.allow must list 1 to 5 of Read, Write, Script, Replicate and Admin");
         List<String> prefixes = access.prefixes();
+        rules.require(access.prefix() == null, rule + Access.MISSPELLED_PREFIXES);
         rules.require(prefixes.isEmpty() || !Boolean.TRUE.equals(access.allKeys()), rule + Access.TWO_SCOPES);
         rules.require(
                 prefixes.size() <= Access.MAX_PREFIXES,

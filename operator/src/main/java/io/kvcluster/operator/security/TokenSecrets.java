@@ -68,7 +68,8 @@ final class TokenSecrets {
                         List.of(),
                         List.of(Access.Permission.READ, Access.Permission.WRITE),
                         List.of(),
-                        true));
+                        true,
+                        null));
     }
 
     private boolean isDue() {
