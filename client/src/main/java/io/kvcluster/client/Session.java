@@ -10,6 +10,7 @@ import io.kvcluster.proto.kv.DeleteRequest;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.PutRequest;
+import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.SessionAnswer;
 import io.kvcluster.proto.kv.SessionAnswers;
 import io.kvcluster.proto.kv.SessionRequest;
@@ -294,6 +295,12 @@ final class Session extends ClientCall.Listener<SessionAnswers> {
                 default -> response.getWritten();
             };
             waiting.complete(result, node);
+        } else if (response.getFailure().getReason() == Reason.UNAUTHENTICATED) {
+            // Only the session's own credential is known to be revoked. A new call may carry its successor.
+            if (state == State.OPEN) {
+                halfClose();
+            }
+            waiting.fail(CallFailure.ofSession(response.getFailure()).withRetryable(true), node);
         } else if (response.hasFailure()) {
             waiting.fail(CallFailure.ofSession(response.getFailure()), node);
         } else {

@@ -376,6 +376,24 @@ class CredentialsTest {
     }
 
     @Test
+    void aRequestThatARevokedSessionRejectsIsSentAgainInANewCall() throws IOException {
+        Credentials user = access.newUser();
+        KvClient client = connect(user);
+        awaitSession(client, token(user));
+        FakeNode.Behaviour revoked = new FakeNode.Behaviour.Refuse(Status.Code.UNAUTHENTICATED, Reason.UNAUTHENTICATED);
+
+        cluster.primaryOf("k").script(revoked);
+        assertThat(client.put(KEY, KEY, QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
+
+        awaitSession(client, token(user));
+        cluster.nodes().forEach(node -> node.always(revoked));
+        assertThat(client.put(KEY, KEY, QUORUM))
+                .isInstanceOfSatisfying(
+                        WriteOutcome.NotApplied.class,
+                        refused -> assertThat(refused.retryable()).isFalse());
+    }
+
+    @Test
     void aWriteInASessionThatLosesAccessHasAnUnknownOutcome() throws IOException {
         Credentials user = access.newUser();
         KvClient client = connect(user);
