@@ -233,7 +233,8 @@ class RecordSourceTest {
     @Test
     void errorForABinaryFileNamesUnsupportedFileTypes() {
         byte[] xz = HexFormat.of().parseHex("fd377a585a00");
-        assertThatThrownBy(() -> read(xz, ReadOptions.DEFAULT)).hasMessageContaining("compression other than gzip");
+        assertThatThrownBy(() -> read(xz, ReadOptions.DEFAULT))
+                .hasMessageContainingAll("zip file", "spreadsheet", "Redis snapshots");
     }
 
     @Test
