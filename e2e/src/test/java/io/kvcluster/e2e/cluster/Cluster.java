@@ -251,6 +251,12 @@ public final class Cluster {
 
     /** Runs an action that ends the pod's process, and waits until a new one serves and the cluster has settled. */
     public void restart(String pod, Runnable action) {
+        restartWithoutSettling(pod, action);
+        awaitSettled();
+    }
+
+    /** Like {@link #restart}, for a cluster that stays blocked. */
+    public void restartWithoutSettling(String pod, Runnable action) {
         String before = incarnations().get(pod);
         action.run();
         awaitStatus("restarted", _ -> !before.equals(incarnations().getOrDefault(pod, before)));
@@ -258,7 +264,6 @@ public final class Cluster {
                 .atMost(target.patience())
                 .ignoreExceptions()
                 .until(() -> node(pod).isReady());
-        awaitSettled();
     }
 
     public List<StatefulSet> statefulSets() {

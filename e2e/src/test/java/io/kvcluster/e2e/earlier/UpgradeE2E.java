@@ -89,16 +89,9 @@ final class UpgradeE2E {
             cluster.awaitStatus("refused", _ -> refusal(cluster).isPresent());
             assertThat(refusal(cluster).orElseThrow().remedy()).contains("to 1.0.0 first", "spec.stopped");
             Pod pod = cluster.pods().getFirst();
-            upgraded.client().resource(pod).delete();
-            cluster.awaitStatus(
-                    "served by a new pod",
-                    _ -> cluster.pods().stream()
-                                    .filter(each -> Cluster.isReady(each)
-                                            && !each.getMetadata()
-                                                    .getUid()
-                                                    .equals(pod.getMetadata().getUid()))
-                                    .count()
-                            == 3);
+            cluster.restartWithoutSettling(
+                    pod.getMetadata().getName(),
+                    () -> upgraded.client().resource(pod).delete());
             assertThat(cluster.pods())
                     .as("also a recreated pod keeps its image")
                     .extracting(
