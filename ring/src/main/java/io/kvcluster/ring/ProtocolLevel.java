@@ -47,6 +47,11 @@ public record ProtocolLevel(int version) {
         return version >= 18;
     }
 
+    /** Recovery points are cuts through all keys. An older node holds no acknowledgement for a barrier. */
+    public boolean hasExactCuts() {
+        return version >= 18;
+    }
+
     /** The ring can ask the members to count their siblings. An older node rejects such a ring. */
     public boolean hasSiblingChecks() {
         return version >= 18;

@@ -5,6 +5,7 @@ import io.kvcluster.node.admin.MoveReport;
 import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.BackupServices;
 import io.kvcluster.node.backup.Backups;
+import io.kvcluster.node.backup.CutBarrier;
 import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
@@ -200,6 +201,7 @@ public final class NodeCore {
     private final RaftGroups groups;
     private final Transactions transactions;
     private final Watches watches;
+    private final CutBarrier barrier;
     private final Backups backups;
     private final Links links;
     private final SiblingCensus siblings;
@@ -253,8 +255,9 @@ public final class NodeCore {
         Checkpoints checkpoints = new Checkpoints(keeper::current, replicas.size());
         repair = components.repair(repairSetup(unlessExcluded, checkpoints), listeners.repair());
         links = new Links(linkServices(unlessExcluded, world.remote(), checkpoints));
+        barrier = newBarrier(unlessExcluded, world.backup());
         coordination = new Coordination(coordinationSetup(node, world.resolvers()), listeners.operations());
-        watches = newWatches(unlessExcluded);
+        watches = newWatches(unlessExcluded, world.backup().isPresent());
         siblings = new SiblingCensus(
                 unlessExcluded,
                 replicas.stream().map(PartitionReplica::feed).toList(),
@@ -275,6 +278,7 @@ public final class NodeCore {
         transactions.serve(requests);
         watches.register(requests);
         links.register(requests);
+        barrier.register(requests);
         lookups = new Lookups(unlessExcluded);
         lookups.register(requests);
     }
@@ -340,9 +344,25 @@ public final class NodeCore {
                         () -> transactions().measureReceipts()),
                 () -> environment.newRandom("groups"),
                 settings.groups(),
-                backup.map(target -> target.settings().roundInterval().toMillis())
-                        .orElse(0L));
+                roundIntervalMillis(backup));
         return new RaftGroups(setup, listeners.groups());
+    }
+
+    private static long roundIntervalMillis(Optional<Archiver.Target> backup) {
+        return backup.map(target -> target.settings().roundInterval().toMillis())
+                .orElse(0L);
+    }
+
+    private CutBarrier newBarrier(NodeContext node, Optional<Archiver.Target> backup) {
+        return new CutBarrier(
+                new CutBarrier.Setup(
+                        node,
+                        hlc,
+                        replicas.getFirst().feed(),
+                        groups::mayHaveTransactions,
+                        groups::terms,
+                        roundIntervalMillis(backup)),
+                replicas.size());
     }
 
     private Transactions newTransactions(NodeContext node, ScriptThreads scripts) {
@@ -399,16 +419,18 @@ public final class NodeCore {
                 missedWrites(repair),
                 groups,
                 transactions,
-                links.synchronous());
+                links.synchronous(),
+                barrier);
     }
 
-    private Watches newWatches(NodeContext node) {
+    private Watches newWatches(NodeContext node, boolean archived) {
         JournalService.Setup setup = new JournalService.Setup(
                 node,
                 replicas.stream().map(PartitionReplica::feed).toList(),
                 journalGroups(groups),
                 repair::coverage,
-                coordination.records());
+                coordination.records(),
+                archived);
         return new Watches(settings.name(), setup, settings.feed(), environment.newRandom("feed"), this::nowMillis);
     }
 
@@ -419,6 +441,7 @@ public final class NodeCore {
                 replicas.stream().map(PartitionReplica::feed).toList(),
                 watches.recordFeeds(),
                 coordination.importer(),
+                barrier,
                 hlc::current,
                 peers::reports,
                 new BackupServices.Origin(
@@ -551,6 +574,7 @@ public final class NodeCore {
         keeper.listenMembership(ringLoop, listeners.membership());
         addresses.open();
         keeper.open(mounted);
+        barrier.start();
         backups.archiver().ifPresent(Archiver::start);
         repair.start();
         keeper.listen(ringLoop, ring -> repair.ringAdopted());
@@ -575,6 +599,7 @@ public final class NodeCore {
     /** Refuses new client commands and closes the peer connections. Thread-safe. */
     public void stopServing() {
         coordination.close();
+        barrier.stop();
         backups.archiver().ifPresent(Archiver::stop);
         links.stop();
         watches.close();

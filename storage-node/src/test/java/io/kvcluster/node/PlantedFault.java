@@ -226,6 +226,17 @@ public enum PlantedFault {
     BACKUP_ACCEPTS_EARLIER_POINT(patch("backup.BackupJob", "arrivedMillis + 1", "0")),
     FIRST_REPLICA_ALWAYS_ARCHIVES(patch("backup.Archiver", "if (up.isEmpty() ||", "if (ring != null ||")),
 
+    // --- cuts
+    RESTORE_FROM_ROUNDS(patch("backup.CutBarrier", "ring.level().hasExactCuts()", "false")),
+    CUT_LACKS_REPLACED_STATES(patch(
+            "feed.ReplacedStates", "history.intervalOf(next.hlc()) != history.intervalOf(state.getHlc())", "false")),
+    ARCHIVE_LACKS_DELETED_VALUE(patch("feed.ReplacedStates", "next.mayBeDelete() ||", "")),
+    ARCHIVE_LACKS_DELETED_ENTRY(patch("backup.EntryCollector", "record.valueBytes() == 0 ||", "")),
+    WRITE_IGNORES_BARRIER(patch("coordinator.Execution", "!coordinator.barrier.isOpen(partition)", "partition < 0")),
+    BARRIER_IGNORES_MAJORITIES(patch("backup.BarrierVotes", "(hasMajorities(ring) &&", "(true &&")),
+    BARRIER_IGNORES_LEADERS(patch("backup.BarrierVotes", "(!usesRaft() || hasLeaders(ring))", "true")),
+    SPOILED_TIME_IS_A_CUT(patch("backup.Cuts", "certificate.spoiledMillis()", "0")),
+
     // --- the change feed
     DELIVER_RAW_RECORD(
             patch(
@@ -254,8 +265,8 @@ public enum PlantedFault {
     FOLLOW_JOURNAL_BY_TIMESTAMP(
             patch(
                     "feed.journal.LoopJournal",
-                    "long position = record == null",
-                    "long lastPollMillis = setup.node().clock().wallMillis() - (setup.node().clock().nanos() - lastUsedNanos) / 1_000_000; if (record != null && io.kvcluster.node.version.Hlc.millis(record.greatestHlc()) < lastPollMillis - 100) return; long position = record == null")),
+                    "parked.onChange(append(",
+                    "long lastPollMillis = setup.node().clock().wallMillis() - (setup.node().clock().nanos() - lastUsedNanos) / 1_000_000; if (record != null && io.kvcluster.node.version.Hlc.millis(record.greatestHlc()) < lastPollMillis - 100) return; parked.onChange(append(")),
     ADVANCE_CURSOR_BEFORE_DELIVERY(patch(
             "feed.MemberPoller",
             "cursor.busy = true;",

@@ -38,12 +38,14 @@ final class ArchiveReads {
 
     private final BackupServices services;
     private final Archive archive;
+    private final long intervalMillis;
     private Environment.@Nullable Worker worker;
     private @Nullable Read current;
 
-    ArchiveReads(BackupServices services, Archive archive) {
+    ArchiveReads(BackupServices services, Archiver.Target target) {
         this.services = services;
-        this.archive = archive;
+        this.archive = target.archive();
+        this.intervalMillis = target.settings().roundInterval().toMillis();
     }
 
     static ReadArchiveResponse failure(String message, boolean retryable) {
@@ -185,7 +187,7 @@ final class ArchiveReads {
             long dueNanos = nanos() + PAGE_NANOS;
             try {
                 if (pages == null) {
-                    pages = new ArchivePages(retrying, ring, request, nowMillis);
+                    pages = new ArchivePages(retrying, ring, request, nowMillis, intervalMillis);
                 }
                 return ReadArchiveResponse.newBuilder()
                         .setPage(pages.next(() -> nanos() - dueNanos > 0))

@@ -86,6 +86,7 @@ public final class Archiver {
                 services.environment().newRandom("archive"),
                 services.replicas(),
                 services.origin().mayHaveTransactions(),
+                services.barrier(),
                 new ByteBudget(
                         node.memory().account(MemoryUse.ARCHIVE),
                         target.settings().objectBytes()),
@@ -156,6 +157,7 @@ public final class Archiver {
         if (context.queue().isOverdue()) {
             discardUploads();
         }
+        chains().forEach(Chain::closeCuts);
         // Evaluated once, because a peer's state can change on another thread, and a chain must be sealed before it
         // ends.
         BitSet responsible = new BitSet(partitions);
@@ -179,9 +181,16 @@ public final class Archiver {
         publish(ArchiveStatus.newBuilder());
     }
 
-    /** A cut is only as recent for leaderless keys as the last round that ended before it, so rounds start shortly before. */
+    /**
+     * Rounds start just after the time of a cut, when few of its states have been replaced. Without a barrier, a cut is only as
+     * recent for leaderless keys as the last round that ended before it, so they start shortly before.
+     */
     private long nanosToNextTick() {
         long interval = context.settings().roundInterval().toMillis();
+        if (context.barrier().isInUse(context.node().rings().get())) {
+            return TimeUnit.MILLISECONDS.toNanos(
+                    Math.floorMod(interval / 2 + interval / 50 - context.millis(), interval) + interval / 2);
+        }
         long untilPhase = Math.floorMod(interval / 5 - context.millis(), interval) + interval / 2;
         return TimeUnit.MILLISECONDS.toNanos(context.mayHaveTransactions().getAsBoolean() ? untilPhase : interval);
     }

@@ -28,6 +28,7 @@ record ArchiverContext(
         RandomGenerator random,
         List<FeedReplica> replicas,
         BooleanSupplier mayHaveTransactions,
+        CutBarrier barrier,
         ByteBudget entries,
         ByteBudget fingerprints) {
     BackupSettings settings() {

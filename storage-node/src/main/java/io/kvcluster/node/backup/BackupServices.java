@@ -32,6 +32,7 @@ public record BackupServices(
         List<FeedReplica> replicas,
         RecordFeed.Source feeds,
         RecordImporter importer,
+        CutBarrier barrier,
         LongSupplier hlc,
         Supplier<List<PeerReport>> peerReports,
         Origin origin) {

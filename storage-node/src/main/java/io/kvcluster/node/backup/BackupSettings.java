@@ -1,6 +1,7 @@
 package io.kvcluster.node.backup;
 
 import com.google.common.collect.Comparators;
+import io.kvcluster.node.version.Hlc;
 import java.time.Duration;
 
 /**
@@ -43,6 +44,11 @@ public record BackupSettings(
                 maxHold,
                 Comparators.min(maxHold, Retention.MIN_AGE.dividedBy(2)));
     }
+    /** The number of the first cut that can include the timestamp. */
+    long intervalOf(long hlc) {
+        return Math.ceilDiv(Hlc.millis(hlc), roundInterval.toMillis());
+    }
+
     /** The size at which a snapshot part or a log object is sealed. */
     long objectBytes() {
         return bufferBytes / 4;

@@ -84,7 +84,7 @@ public final class Backups {
                 environment.newWorker("restore-plan", 1, 1),
                 new Jobs<>(loop),
                 new Restore(services, archive)));
-        this.reads = backup.map(target -> new ArchiveReads(services, target.archive()));
+        this.reads = backup.map(target -> new ArchiveReads(services, target));
         this.destination = backup.map(target -> new Destination(
                 target,
                 new Archiver(target, services, holds),
@@ -255,6 +255,10 @@ public final class Backups {
                 done.accept(ArchiveReads.failure("backup must be a DNS name of at most 202 characters", false));
             } else if (ring == null || ring.isLoading()) {
                 done.accept(ArchiveReads.failure("the node does not serve the cluster's data yet", true));
+            } else if (request.getOnlyTime()) {
+                done.accept(ReadArchiveResponse.newBuilder()
+                        .setNowMillis(services.millis())
+                        .build());
             } else {
                 reads.get().serve(ring, request, done);
             }

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Extends one partition's chain with the output of a feed and, if the cluster may have transactions, with its Raft entries. */
+/** Extends one partition's chain with the output of a feed, including the replaced states that cuts need, and, if the cluster may have transactions, with its Raft entries. */
 final class Chain implements RecordFeed.Listener {
     /** A chunk whose records are not compressed yet. */
     record Sealed(
@@ -55,6 +55,10 @@ final class Chain implements RecordFeed.Listener {
     /** The feed and the Raft entries deliver most versions twice. Null until the chain follows the entries. */
     private @Nullable RecentFingerprints recent;
 
+    /** The chain has cuts of all keys. */
+    private boolean exact;
+
+    private final RecordFeed.History history = new ReplacedRecords();
     private boolean startsAfterGap;
     private boolean closed;
     private @Nullable RecordFeed feed;
@@ -98,6 +102,10 @@ final class Chain implements RecordFeed.Listener {
 
     /** Starts a round unless one is running. */
     void startRound(Ring ring) {
+        if (!exact && context.barrier().isInUse(ring)) {
+            exact = true;
+            cuts.onGap();
+        }
         if (recent == null && context.mayHaveTransactions().getAsBoolean()) {
             recent = new RecentFingerprints(context.fingerprints());
             context.replicas()
@@ -106,9 +114,10 @@ final class Chain implements RecordFeed.Listener {
                             new Entries(), context.feeds().loop(), context.entries(), context.settings()));
             // The round counts for a cut only if it starts after the collector.
             startsAfterGap = true;
+            cuts.onGap();
             return;
         }
-        if (inRound || broken || !isReady() || context.millis() <= snapshot.endMillis()) {
+        if (startsAfterGap || inRound || broken || !isReady() || context.millis() <= snapshot.endMillis()) {
             return;
         }
         inRound = true;
@@ -157,10 +166,51 @@ final class Chain implements RecordFeed.Listener {
         position = Objects.requireNonNull(feed).position();
         long endMillis = Math.max(context.millis(), newestMillis);
         // Must: read after the records. A node learns of transactions before it can receive one of their writes.
-        boolean mayBePartial = recent != null || context.mayHaveTransactions().getAsBoolean();
+        boolean mayBePartial =
+                exact || recent != null || context.mayHaveTransactions().getAsBoolean();
         rounds.add(new Chunk.Round(beginMillis, endMillis, records.records(), linkLagMillis, mayBePartial));
         cuts.onRoundCompleted(rounds.getLast(), position.floor());
         context.target().events().roundCompleted(partition, endMillis);
+        closeCuts();
+    }
+
+    /** Adds the cuts for which the last evidence has arrived. */
+    void closeCuts() {
+        Ring ring = context.node().rings().get();
+        if (broken || ring == null) {
+            return;
+        }
+        unsealedCuts.addAll(
+                exact
+                        ? cuts.closeExact(
+                                context.barrier().certificate(),
+                                recent != null,
+                                ring.link().isSecondary(),
+                                context.millis(),
+                                records.records())
+                        : cuts.closeForRaft(context.millis(), records.records()));
+    }
+
+    @Override
+    public RecordFeed.@Nullable History history() {
+        return exact ? history : null;
+    }
+
+    private final class ReplacedRecords implements RecordFeed.History {
+        @Override
+        public long intervalOf(long hlc) {
+            return context.settings().intervalOf(hlc);
+        }
+
+        @Override
+        public void onReplaced(Key key, KeyRecord record) {
+            onRecord(key, record);
+        }
+
+        @Override
+        public void onMissed() {
+            cuts.onGap();
+        }
     }
 
     /** <b>Must</b>: lost history ends the chain. It may lack a tombstone, and would restore the deleted value. */
@@ -193,9 +243,8 @@ final class Chain implements RecordFeed.Listener {
 
         @Override
         public void onClosed(long hlc) {
-            if (!broken) {
-                unsealedCuts.addAll(cuts.onClosed(hlc, context.millis(), records.records()));
-            }
+            cuts.onMarker(hlc);
+            closeCuts();
         }
     }
 
@@ -266,7 +315,12 @@ final class Chain implements RecordFeed.Listener {
                 .toList();
         List<Chunk.Cut> closedTimes = unsealedCuts.stream()
                 .map(cut -> new Chunk.Cut(
-                        cut.millis(), cut.beginMillis(), repeated + cut.records(), cut.linkLagMillis(), cut.floor()))
+                        cut.millis(),
+                        cut.beginMillis(),
+                        repeated + cut.records(),
+                        cut.linkLagMillis(),
+                        cut.floor(),
+                        cut.exact()))
                 .toList();
         Sealed sealed = new Sealed(
                 contents,

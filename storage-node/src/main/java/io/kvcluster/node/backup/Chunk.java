@@ -39,7 +39,7 @@ record Chunk(
      *
      * @param records how many of the chunk's records were delivered before the round ended
      * @param linkLagMillis how far the writes of a linked cluster were behind when the round began
-     * @param mayBePartial the cluster may have had transactions, so only a {@link Cut} is known to keep them whole
+     * @param mayBePartial the chain has cuts, or the cluster may have had transactions, so a restore uses a {@link Cut}
      */
     record Round(
             long beginMillis,
@@ -51,12 +51,19 @@ record Chunk(
     }
 
     /**
-     * A time as of which the chain has every Raft-owned key: it is their state if later records are dropped (ADR 48).
+     * A time as of which the chain has every Raft-owned key: it is their state if later records are dropped (ADR 65).
      *
      * @param beginMillis of the last round that ended by then, like the link's lag and the floor
-     * @param records how many of the chunk's records precede the marker that closed the time
+     * @param records how many of the chunk's records precede the moment at which the time was closed
+     * @param exact the same holds for the leaderless keys, and the time divides all writes in their real order
      */
-    record Cut(long millis, long beginMillis, int records, long linkLagMillis, long floor) {}
+    record Cut(
+            long millis,
+            long beginMillis,
+            int records,
+            long linkLagMillis,
+            long floor,
+            @Added boolean exact) {}
 
     /** The newest recovery point that a restore uses by default. */
     Round lastRound() {

@@ -4,7 +4,6 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.replica.AppliedEntries;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.seams.memory.ByteBudget;
-import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import java.util.LinkedHashMap;
@@ -14,7 +13,7 @@ import java.util.Map;
  * Passes the Raft entries that the local replica applies to a chain. Feed rounds skip versions, and could not keep
  * transactions whole. It collects on the partition's loop, and calls its receiver on the archiver's.
  *
- * <p><b>Must</b>: the chain gets each key's last version in each round interval, or else a gap. Writes never wait.
+ * <p><b>Must</b>: the chain gets each key's last version in each round interval and each that a delete replaces, or else a gap. Writes never wait.
  */
 final class EntryCollector implements AppliedEntries {
     private static final int RECORD_OVERHEAD_BYTES = 400;
@@ -23,7 +22,7 @@ final class EntryCollector implements AppliedEntries {
     private final Loop archiverLoop;
     private final ByteBudget budget;
     private final long maxBytes;
-    private final long intervalMillis;
+    private final BackupSettings settings;
 
     private Map<Key, KeyRecord> collected = new LinkedHashMap<>();
     private long bytes;
@@ -37,7 +36,7 @@ final class EntryCollector implements AppliedEntries {
         this.archiverLoop = archiverLoop;
         this.budget = budget;
         this.maxBytes = 2 * settings.objectBytes();
-        this.intervalMillis = settings.roundInterval().toMillis();
+        this.settings = settings;
     }
 
     @Override
@@ -48,7 +47,9 @@ final class EntryCollector implements AppliedEntries {
             return;
         }
         KeyRecord earlier = collected.get(key);
-        if (earlier != null && cutOf(earlier) != cutOf(record)) {
+        if (earlier != null
+                && (record.valueBytes() == 0
+                        || settings.intervalOf(earlier.greatestHlc()) != settings.intervalOf(record.greatestHlc()))) {
             flush();
         }
         KeyRecord replaced = collected.put(key, record.withOwnership(KeyOwnership.LEADERLESS));
@@ -60,11 +61,6 @@ final class EntryCollector implements AppliedEntries {
         if (!budget.hasRoom()) {
             flush();
         }
-    }
-
-    /** The number of the first cut that can include the record. */
-    private long cutOf(KeyRecord record) {
-        return Math.ceilDiv(Hlc.millis(record.greatestHlc()), intervalMillis);
     }
 
     @Override

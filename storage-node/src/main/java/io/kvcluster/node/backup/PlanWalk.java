@@ -82,6 +82,15 @@ public final class PlanWalk {
         }
     }
 
+    /** Visits only the log objects that were sealed at this time or later. Blocks. */
+    void visitLogsSince(long millis, Visitor visitor) throws IOException {
+        while (!unread.isEmpty()
+                || !unstarted.isEmpty()
+                || (!logs.isEmpty() && ArchiveLayout.millisOf(logs.lastKey()) >= millis)) {
+            step(visitor);
+        }
+    }
+
     /**
      * Reads the next object, or decodes its next records. Blocks. A failed step can be repeated.
      *

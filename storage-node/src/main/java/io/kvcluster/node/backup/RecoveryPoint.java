@@ -16,6 +16,7 @@ import java.util.List;
  * @param linkLagMillis the writes of a linked cluster are complete only until this long before {@code beginMillis}
  * @param mayBePartial see {@link Chunk.Round}
  * @param isCut see {@link Chunk.Cut}; the chunks also have records from after {@code endMillis}, which do not belong to the point
+ * @param exact see {@link Chunk.Cut}
  */
 public record RecoveryPoint(
         int partition,
@@ -26,7 +27,8 @@ public record RecoveryPoint(
         long floor,
         @Added long linkLagMillis,
         @Added boolean mayBePartial,
-        @Added @JsonProperty("isCut") boolean isCut) {
+        @Added @JsonProperty("isCut") boolean isCut,
+        @Added boolean exact) {
     long completeUntilMillis() {
         return beginMillis - linkLagMillis;
     }
@@ -42,7 +44,8 @@ public record RecoveryPoint(
                         cut.floor(),
                         cut.linkLagMillis(),
                         false,
-                        true))
+                        true,
+                        cut.exact()))
                 .toList();
     }
 
@@ -60,6 +63,7 @@ public record RecoveryPoint(
                     floor,
                     round.linkLagMillis(),
                     round.mayBePartial(),
+                    false,
                     false));
         }
         return points;

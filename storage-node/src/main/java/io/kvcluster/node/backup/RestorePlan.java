@@ -59,6 +59,11 @@ public record RestorePlan(String clusterId, String conflictResolution, String re
                 .orElseThrow();
     }
 
+    /** Whether the plan is the state of all keys at the time of its points. */
+    public boolean isExact() {
+        return parts.stream().allMatch(part -> part.point().exact());
+    }
+
     RecoveryPoint newestPoint() {
         return parts.stream()
                 .map(Part::point)

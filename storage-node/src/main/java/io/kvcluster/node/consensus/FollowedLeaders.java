@@ -2,16 +2,21 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.peer.PeerRequest;
+import io.kvcluster.proto.feed.ReplicaTerm;
 import io.kvcluster.proto.peer.PeerMessage;
 import io.kvcluster.proto.raft.ConfirmAnswer;
 import io.kvcluster.proto.raft.ConfirmRequest;
 import io.kvcluster.raft.Raft;
+import io.kvcluster.raft.Term;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the leader that each local replica follows, so that leadership checks are served directly on the network
- * thread.
+ * thread. It also publishes each replica's term, for the barriers of backups.
  *
  * <p><b>Must</b>: a change is published here before any message that depends on it, in particular a vote, leaves the
  * node.
@@ -19,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class FollowedLeaders {
     private final AtomicReferenceArray<Raft.@Nullable FollowedLeader> byPartition;
 
+    private final AtomicReferenceArray<@Nullable ReplicaTerm> terms;
+
     FollowedLeaders(int partitions) {
+        this.terms = new AtomicReferenceArray<>(partitions);
         this.byPartition = new AtomicReferenceArray<>(partitions);
     }
 
@@ -29,6 +37,34 @@ final class FollowedLeaders {
         if (byPartition.getPlain(partition) != leader) {
             byPartition.set(partition, leader);
         }
+    }
+
+    /** @param term null unless the replica is open and complete */
+    void publishTerm(int partition, @Nullable Term term, boolean leads) {
+        ReplicaTerm known = terms.getPlain(partition);
+        if (term == null) {
+            terms.set(partition, null);
+        } else if (known == null
+                || known.getElection() != term.election()
+                || known.getRingEpoch() != term.epoch()
+                || known.getLeads() != leads) {
+            terms.set(
+                    partition,
+                    ReplicaTerm.newBuilder()
+                            .setPartition(partition)
+                            .setRingEpoch(term.epoch())
+                            .setElection(term.election())
+                            .setLeads(leads)
+                            .build());
+        }
+    }
+
+    /** Thread-safe. */
+    List<ReplicaTerm> terms() {
+        return IntStream.range(0, terms.length())
+                .mapToObj(terms::get)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Thread-safe. */

@@ -13,6 +13,7 @@ import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.proto.feed.ReplicaTerm;
 import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.raft.GroupHeartbeats;
 import java.util.ArrayList;
@@ -285,6 +286,11 @@ public final class RaftGroups implements GroupLeaders {
     /** False while the partition is damaged and its group has not recorded that yet. Call on the partition's loop. */
     public boolean hasRecordedDamage(int partition) {
         return loopOf(partition).hasRecordedDamage(partition);
+    }
+
+    /** The terms of the open and complete replicas. A new term is listed before a vote in it is sent. Thread-safe. */
+    public List<ReplicaTerm> terms() {
+        return followed.terms();
     }
 
     /** See {@link RaftUsage#mayHaveTransactions}. Thread-safe. */

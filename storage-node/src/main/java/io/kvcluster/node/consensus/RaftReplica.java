@@ -145,6 +145,11 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
             servesFrom = core.last().index();
         }
         context.followed().publish(partition, core.followed());
+        context.followed()
+                .publishTerm(
+                        partition,
+                        core.isComplete() ? core.term() : null,
+                        context.storeId().equals(core.leader()));
         for (Effect effect : effects) {
             execute(effect, first, newEntries);
         }
@@ -690,6 +695,7 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         leader = null;
         leaderListener.run();
         context.followed().publish(partition, null);
+        context.followed().publishTerm(partition, null, false);
         stateMachine.attach(RaftStateMachine.UnstoredEntries.NONE);
         proposals.forget(Long.MAX_VALUE);
         evicted.close();

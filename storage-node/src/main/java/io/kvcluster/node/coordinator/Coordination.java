@@ -49,7 +49,8 @@ public final class Coordination {
             MissedWrites missed,
             GroupLeaders groups,
             TxnLeaders transactions,
-            SynchronousLink link) {
+            SynchronousLink link,
+            WriteBarrier barrier) {
         public Setup {
             replicas = List.copyOf(replicas);
         }
@@ -81,6 +82,7 @@ public final class Coordination {
                 setup.groups(),
                 listing,
                 setup.link(),
+                setup.barrier(),
                 setup.node().loops());
         this.requests = new PeerRequests(
                 setup.replicas(),

@@ -58,6 +58,7 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
 
     final ReplicaSet.NodeServices node;
     final SynchronousLink link;
+    final WriteBarrier barrier;
     final ReadMemory readMemory;
     private final Supplier<ConflictPolicy> policies;
     private final Supplier<@Nullable Ring> rings;
@@ -82,8 +83,10 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
             GroupLeaders groups,
             PartitionListing listing,
             SynchronousLink link,
+            WriteBarrier barrier,
             List<Loop> loops) {
         this.link = link;
+        this.barrier = barrier;
         this.node = node;
         this.rings = rings;
         this.policies = policies;

@@ -2,6 +2,7 @@ package io.kvcluster.node.coordinator;
 
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.KeyRecord;
 import java.util.function.Consumer;
@@ -33,6 +34,22 @@ final class Endings {
         return outcome -> new SynchronousTransaction(
                         coordinator, txn, loop, unconfirmed -> next.accept(unconfirmed == null ? outcome : unconfirmed))
                 .start();
+    }
+
+    /** Holds the success of a write until the barrier has opened. */
+    static Consumer<Outcome> afterBarrier(
+            WriteBarrier barrier, int partition, Loop loop, long deadlineNanos, Consumer<Outcome> next) {
+        return outcome -> barrier.await(
+                partition,
+                loop,
+                deadlineNanos,
+                open -> next.accept(
+                        open
+                                ? outcome
+                                : Outcome.Unknown.of(
+                                        Reason.TIMEOUT,
+                                        "the partition's replicas stopped responding before the write was acknowledged",
+                                        true)));
     }
 
     /** For a write that is refused, but looks for its receipt first. Only a replayed result replaces the refusal. */

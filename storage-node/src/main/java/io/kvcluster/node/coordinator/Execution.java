@@ -275,6 +275,7 @@ final class Execution implements Runnable {
      * <p><b>Must</b>: only after the write has succeeded. Until then, a promotion or a new leader can discard it.
      */
     void onWritten(KeyRecord record) {
+        passBarrier();
         if (isSynchronous(command)) {
             ending = Endings.afterReplication(coordinator, command, record, lane.loop, ending);
         }
@@ -282,8 +283,20 @@ final class Execution implements Runnable {
 
     /** Like {@link #onWritten}, for a transaction. */
     void onEvaluated() {
+        passBarrier();
         if (isSynchronous(command) && command instanceof Command.Txn txn) {
             ending = Endings.afterReplication(coordinator, txn, lane.loop, ending);
+        }
+    }
+
+    /** The weaker levels promise no order, and may have no majority to ask. */
+    private void passBarrier() {
+        if (!coordinator.barrier.isOpen(partition)
+                && !command.isRead()
+                && (level == ConsistencyLevel.QUORUM
+                        || level == ConsistencyLevel.ALL
+                        || level == ConsistencyLevel.STRONG)) {
+            ending = Endings.afterBarrier(coordinator.barrier, partition, lane.loop, deadlineNanos(), ending);
         }
     }
 

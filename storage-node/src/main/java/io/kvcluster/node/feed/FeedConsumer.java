@@ -2,6 +2,7 @@ package io.kvcluster.node.feed;
 
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.ReadRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Receives the output of a {@link Feed}, on the feed's loop. */
 interface FeedConsumer {
@@ -26,6 +27,11 @@ interface FeedConsumer {
      * @param listed the state belongs to the initial list, and is the first of its key
      */
     void deliver(Key key, ReadRecord read, boolean listed, Runnable delivered);
+
+    /** The consumer of the states that a read skips; null if they are not needed. */
+    default RecordFeed.@Nullable History history() {
+        return null;
+    }
 
     /** The {@link Feed#cursor} has moved past some delivered keys. */
     void onCursorAdvanced();

@@ -49,10 +49,14 @@ final class KeyReads {
     /** Stands for a state that has no digest. Such a report always causes a read. */
     private static final long NO_FINGERPRINT = 0;
 
-    /** @param tentative the state may become visible only later, so a read now says nothing about later reports of it */
-    private record Report(ReportBatch batch, long fingerprint, boolean tentative, int valueBytes) {
+    private record Report(ReportBatch batch, long fingerprint, ChangedKey changed) {
+        /** The state may become visible only later, so a read now says nothing about later reports of it. */
+        boolean tentative() {
+            return changed.getTentative();
+        }
+
         boolean hasSameState(Report source) {
-            return fingerprint != NO_FINGERPRINT && fingerprint == source.fingerprint && !source.tentative;
+            return fingerprint != NO_FINGERPRINT && fingerprint == source.fingerprint && !source.tentative();
         }
 
         /** Null if any replica will do. */
@@ -136,13 +140,13 @@ final class KeyReads {
         long keyHash = hashOf(key);
         long fingerprint = changed.getDigest() == 0 ? NO_FINGERPRINT : fingerprint(keyHash, changed.getDigest());
         if (fingerprint == NO_FINGERPRINT || !recent.contains(fingerprint)) {
-            add(key, keyHash, new Report(batch, fingerprint, changed.getTentative(), changed.getValueBytes()));
+            add(key, keyHash, new Report(batch, fingerprint, changed));
         }
     }
 
     /** Adds a key whose value has expired. */
     void addExpired(ReportBatch batch, Key key) {
-        add(key, hashOf(key), new Report(batch, NO_FINGERPRINT, false, 0));
+        add(key, hashOf(key), new Report(batch, NO_FINGERPRINT, ChangedKey.getDefaultInstance()));
     }
 
     private void add(Key key, long keyHash, Report report) {
@@ -228,8 +232,7 @@ final class KeyReads {
             end(state, state.waiting, false);
             return true;
         }
-        long bytes = READ_OVERHEAD_BYTES
-                + Integer.toUnsignedLong(state.waiting.getLast().valueBytes());
+        long bytes = READ_OVERHEAD_BYTES + Integer.toUnsignedLong(expectedValueBytes(state));
         MemoryLease lease = reserveValue(bytes);
         if (lease == null) {
             return false;
@@ -269,6 +272,17 @@ final class KeyReads {
         state.served.addAll(take(state, report -> isIncluded(report, direct)));
         host.client().read(storeId, partition, request.build(), read -> onRead(state, reporter, lease, read));
         return true;
+    }
+
+    /** The permit also covers the replaced states, which are read one at a time. */
+    private int expectedValueBytes(PendingKey state) {
+        int bytes = state.waiting.getLast().changed().getValueBytes();
+        if (feed.consumer().history() != null) {
+            for (Report report : state.waiting) {
+                bytes = Math.max(bytes, report.changed().getValueBytes());
+            }
+        }
+        return bytes;
     }
 
     /** A watch reads a large value only while the undelivered events of all watches leave room for it. */
@@ -378,7 +392,7 @@ final class KeyReads {
             release(bytes);
             return;
         }
-        Runnable delivered = () -> {
+        Runnable finished = () -> {
             if (!feed.isClosed()) {
                 if (!absent) {
                     recent.add(stateFingerprint);
@@ -391,6 +405,7 @@ final class KeyReads {
             }
             release(bytes);
         };
+        Runnable delivered = () -> deliverReplaced(state, record, stateFingerprint, finished);
         if (!absent && recent.contains(resultFingerprint)) {
             delivered.run();
         } else {
@@ -401,6 +416,22 @@ final class KeyReads {
             feed.partitionOf(state.key).deliveredKeys = true;
             feed.consumer().deliver(state.key, read, listed, delivered);
         }
+    }
+
+    /** <b>Must</b>: precedes {@link #onDelivered}, after which other reports of the same states are ignored. */
+    private void deliverReplaced(PendingKey state, RecordMeta result, long resultFingerprint, Runnable then) {
+        RecordFeed.History history = feed.isClosed() ? null : feed.consumer().history();
+        if (history == null || state.served.stream().allMatch(report -> report.fingerprint() == resultFingerprint)) {
+            then.run();
+            return;
+        }
+        ReplacedStates replaced = new ReplacedStates(feed, state.key, history, result);
+        for (Report report : state.served.reversed()) {
+            if (isStoredChange(report) && report.fingerprint() != resultFingerprint) {
+                replaced.addEarlier(report.batch(), report.changed());
+            }
+        }
+        replaced.deliver(then);
     }
 
     private static boolean isStoredChange(Report report) {

@@ -446,6 +446,9 @@ final class PartitionScan {
         if (progress) {
             feed.rounds().excuseDelay();
         }
+        if (feed.consumer().history() instanceof RecordFeed.History history) {
+            history.onMissed(); // An index has only the latest states.
+        }
         partition.started = true;
         end(true);
         feed.consumer().onCursorAdvanced();

@@ -51,6 +51,25 @@ public final class RecordFeed {
 
         /** @param historyLost no cursor of this feed is usable, because a delete may have been missed */
         void onFailure(boolean historyLost);
+
+        /** Null unless the listener also needs states that were replaced before they were read. */
+        default @Nullable History history() {
+            return null;
+        }
+    }
+
+    /**
+     * Receives the last leaderless state of each key in each interval, and each state that a delete replaced, if no read
+     * has returned it. Such a state follows the later one.
+     */
+    public interface History {
+        /** The number of the interval to which a timestamp belongs. */
+        long intervalOf(long hlc);
+
+        void onReplaced(Key key, KeyRecord record);
+
+        /** Such a state may have been missed until now. */
+        void onMissed();
     }
 
     /**
@@ -175,6 +194,11 @@ public final class RecordFeed {
                 listener.onRecord(key, read.record());
             }
             delivered.run();
+        }
+
+        @Override
+        public @Nullable History history() {
+            return closed ? null : listener.history();
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.SiblingMeta;
@@ -30,8 +31,9 @@ final class ChangeNotifier {
      * could promote it again.
      *
      * @param before null if the key was absent
+     * @param at null if the record is not stored yet
      */
-    void replaced(Key key, @Nullable RecordMeta before, RecordMeta after) {
+    void replaced(Key key, @Nullable RecordMeta before, RecordMeta after, @Nullable Location at) {
         FeedReplica.Listener journal = journalFor(key);
         if (journal == null) {
             return;
@@ -44,7 +46,8 @@ final class ChangeNotifier {
             sameWrites = after.hasWrite(previous.get(i));
         }
         if (!staysDeleted && !sameWrites) {
-            journal.changed(key, after);
+            journal.changed(
+                    key, after, at == null ? null : new FeedReplica.Place(at.segment(), at.offset(), at.length()));
         }
     }
 
@@ -52,7 +55,7 @@ final class ChangeNotifier {
     void committed(Key key, RecordMeta record) {
         FeedReplica.Listener journal = journalFor(key);
         if (journal != null) {
-            journal.changed(key, record);
+            journal.changed(key, record, null);
         }
     }
 
@@ -60,7 +63,7 @@ final class ChangeNotifier {
     void collected(Key key, RecordMeta record) {
         FeedReplica.Listener journal = journalFor(key);
         if (journal != null && hasValue(record.siblings())) {
-            journal.changed(key, null);
+            journal.changed(key, null, null);
         }
     }
 

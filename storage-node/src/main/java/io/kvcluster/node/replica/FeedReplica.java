@@ -6,21 +6,30 @@ import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Refusal;
 import io.kvcluster.node.storage.RecordStore;
 import io.kvcluster.node.storage.index.IndexRow;
+import io.kvcluster.node.storage.log.Location;
+import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A partition's replica as the change feed uses it. Confined to the partition's loop. */
 public final class FeedReplica {
     /** Receives the replica's changes once they are durable or committed. */
     public interface Listener {
-        /** @param record null if the record was collected */
-        void changed(Key key, @Nullable RecordMeta record);
+        /**
+         * @param record null if the record was collected
+         * @param at null unless the record is stored
+         */
+        void changed(Key key, @Nullable RecordMeta record, @Nullable Place at);
     }
+
+    /** Where a record is in the store's log. */
+    public record Place(int segment, int offset, int length) {}
 
     /**
      * One state of a key. A key may have several.
@@ -55,6 +64,29 @@ public final class FeedReplica {
     /** Replaces the listener of the applied Raft entries; null for none. Thread-safe. */
     public void follow(@Nullable AppliedEntries listener) {
         storage.loop().post(() -> stateMachine.follow(listener));
+    }
+
+    /** Reads a record that the key has had. The result is null if compaction has removed it, or if it cannot be read now. */
+    public void readAt(Key key, Place at, Consumer<@Nullable KeyRecord> done) {
+        storage.store()
+                .read(
+                        storage.partition(),
+                        key,
+                        new Location(at.segment(), at.offset(), at.length()),
+                        result -> done.accept(
+                                result instanceof RecordStore.ReadResult.Bytes(byte[] record)
+                                        ? storage.records().record(key, record)
+                                        : null));
+    }
+
+    /** Runs {@code then} once the node issues only higher timestamps, also after a restart. */
+    public void whenClockIsPast(long hlc, Runnable then) {
+        stateMachine.whenClockIsPast(hlc, then);
+    }
+
+    /** Reserves the timestamps of the next moments, so that {@link #whenClockIsPast} need not wait for the disk. */
+    public void reserveTimestamps() {
+        stateMachine.whenTimestampReserved(0, () -> {});
     }
 
     /** Returns null if this store holds the partition, and it has not changed since this ring epoch. */

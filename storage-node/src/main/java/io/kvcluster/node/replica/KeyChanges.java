@@ -194,7 +194,8 @@ final class KeyChanges {
                 write.priority(),
                 result -> {
                     switch (result) {
-                        case AppendResult.Durable _ -> {
+                        case AppendResult.Durable durable -> {
+                            ticket.at = durable.at();
                             if (ticket.insideAppendCall) {
                                 ticket.durableSynchronously = true;
                             } else {
@@ -247,7 +248,7 @@ final class KeyChanges {
             }
             tree.replaced(key, state.durable, ticket.meta);
             if (!ticket.alreadyReported) {
-                notifier.replaced(key, state.durable, ticket.meta);
+                notifier.replaced(key, state.durable, ticket.meta, ticket.at);
             }
             lostDots.seen(key, ticket.meta.context());
             state.durable = ticket.meta;

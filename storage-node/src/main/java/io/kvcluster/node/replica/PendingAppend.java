@@ -1,6 +1,7 @@
 package io.kvcluster.node.replica;
 
 import io.kvcluster.node.command.Refusal;
+import io.kvcluster.node.storage.log.Location;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,9 @@ final class PendingAppend {
     boolean durableSynchronously;
 
     @Nullable Refusal refusedSynchronously;
+
+    /** Set once the record is durable. */
+    @Nullable Location at;
 
     final RecordMeta meta;
 

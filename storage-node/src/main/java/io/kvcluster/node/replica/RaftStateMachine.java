@@ -425,7 +425,12 @@ public final class RaftStateMachine {
 
     /** From now on, this node and all that hear from it issue only higher timestamps. */
     public void advanceClockPast(long hlc) {
-        timestamps.whenPast(hlc, () -> {});
+        whenClockIsPast(hlc, () -> {});
+    }
+
+    /** See {@link TimestampSource#whenPast}. */
+    void whenClockIsPast(long hlc, Runnable then) {
+        timestamps.whenPast(hlc, then);
     }
 
     /**
@@ -464,7 +469,7 @@ public final class RaftStateMachine {
         if (record.ownership() == KeyOwnership.RELEASED) {
             RecordView stored = lookup(key);
             if (stored != null) {
-                storage.notifier().replaced(key, stored.meta(), record.meta());
+                storage.notifier().replaced(key, stored.meta(), record.meta(), null);
                 return;
             }
         }

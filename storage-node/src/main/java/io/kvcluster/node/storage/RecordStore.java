@@ -10,6 +10,7 @@ import io.kvcluster.node.storage.log.SpacePriority;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records of one node.
@@ -177,7 +178,12 @@ public interface RecordStore {
 
     /** The result of an append. */
     sealed interface AppendResult {
-        record Durable(long lsn) implements AppendResult {}
+        /** @param at null unless a record was appended to a log */
+        record Durable(long lsn, @Nullable Location at) implements AppendResult {
+            public Durable(long lsn) {
+                this(lsn, null);
+            }
+        }
 
         record Refused(Refusal why) implements AppendResult {}
     }

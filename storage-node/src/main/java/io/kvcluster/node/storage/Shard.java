@@ -161,7 +161,7 @@ final class Shard {
             @Override
             public void onDurable(Header head) {
                 applyDurableRecord(partition, key, new IndexEntry(head.lsn(), head.at(), meta), record);
-                done.accept(new AppendResult.Durable(head.lsn()));
+                done.accept(new AppendResult.Durable(head.lsn(), head.at()));
                 endOperation();
             }
 

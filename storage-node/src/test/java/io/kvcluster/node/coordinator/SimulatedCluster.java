@@ -249,7 +249,8 @@ final class SimulatedCluster {
                             MissedWrites.NONE,
                             new NoGroups(),
                             TxnLeaders.NONE,
-                            new NoLink()),
+                            new NoLink(),
+                            WriteBarrier.NONE),
                     new CountingEvents("node-" + number));
             coordination = made;
             requests = new RequestTable(new RequestTable.Setup(context, PARTITIONS, () -> {}));

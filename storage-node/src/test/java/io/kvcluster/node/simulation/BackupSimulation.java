@@ -27,17 +27,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the plans of {@link FeedSimulation} with archiving and an archive that fails. Recovery points at random times enter the
- * history as reads that last from the beginning to the end of their round. {@link RestoreSimulation} restores one of those times into another cluster.
+ * history as reads that last from the beginning to the end of their round, and {@link CutCheck} compares them across keys. {@link RestoreSimulation} restores one of those times into another cluster.
  */
 final class BackupSimulation implements SimExtension, BackupEvents {
     private static final long MILLIS = 1_000_000;
@@ -150,6 +152,7 @@ final class BackupSimulation implements SimExtension, BackupEvents {
             Collection<RecoveryPoint> whole = findWhole(ring, millis);
             if (whole.size() == ring.partitions()) {
                 restorable = OptionalLong.of(millis);
+                checkCut(whole);
             }
             for (RecoveryPoint point : Stream.concat(find(ring, millis, RPO).values().stream(), whole.stream())
                     .distinct()
@@ -173,6 +176,19 @@ final class BackupSimulation implements SimExtension, BackupEvents {
                 cluster.reportViolation("in the restored cluster:", failure);
             }
         }
+    }
+
+    private void checkCut(Collection<RecoveryPoint> points) {
+        List<CutCheck.Write> writes = clients.operations.stream()
+                .filter(each -> each.acknowledged() && each.isRegister())
+                .map(each -> new CutCheck.Write(each.key, each.version(), each.invoked, each.completed))
+                .toList();
+        Set<String> collectable = clients.operations.stream()
+                .filter(each -> each.isDelete() || each.ttlMillis != 0)
+                .map(each -> each.key)
+                .collect(Collectors.toSet());
+        cluster.reached(Mark.ARCHIVE_CUT_CHECKED);
+        CutCheck.violation(archive, points, writes, collectable).ifPresent(cluster::reportViolation);
     }
 
     private long latestMillis() {

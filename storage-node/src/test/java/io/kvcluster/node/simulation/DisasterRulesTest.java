@@ -145,7 +145,7 @@ class DisasterRulesTest {
     @Test
     void aRestartedSecondaryAloneRevealsARollback() {
         StatusCheck.archive(script.east).setAvailable(false);
-        script.rollBack(script.east, () -> {
+        DisasterWatch watch = script.rollBackUnnoticed(script.east, () -> {
             script.write();
             script.observe(2_000);
             script.link.disconnect();
@@ -158,6 +158,8 @@ class DisasterRulesTest {
         script.observe(3_000);
         assertThat(StatusCheck.contents(script.west)).isEqualTo(standby);
         assertThat(script.east.ring().recoveryEpoch()).isPositive();
+        watch.reconnect();
+        watch.awaitEqualToStoreAndClose();
     }
 
     @ParameterizedTest

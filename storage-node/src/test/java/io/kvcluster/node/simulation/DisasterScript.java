@@ -276,16 +276,27 @@ final class DisasterScript {
 
     /** Copies all volumes, and puts the copies back after the given steps. */
     void rollBack(MoveScript cluster, Runnable lostSteps) {
+        rollBackUnnoticed(cluster, lostSteps).awaitEqualToStoreAndClose();
+    }
+
+    /** Returns a watch from before the rollback, which keeps the lost writes until the cluster has noticed the loss. */
+    DisasterWatch rollBackUnnoticed(MoveScript cluster, Runnable lostSteps) {
         DisasterWatch watch = new DisasterWatch(cluster);
         Runnable rollBack = cluster.cluster.snapshotVolumes();
         lostSteps.run();
         observe(2_000);
         rollBack.run();
         link.runForMillis(LINK_DETECTION_MILLIS);
-        afterLoss(cluster, watch);
+        settleAfterLoss(cluster, watch);
+        return watch;
     }
 
     private void afterLoss(MoveScript cluster, DisasterWatch watch) {
+        settleAfterLoss(cluster, watch);
+        watch.awaitEqualToStoreAndClose();
+    }
+
+    private void settleAfterLoss(MoveScript cluster, DisasterWatch watch) {
         watch.reconnect();
         if (cluster == east) {
             long lostMillis = status.millis();
@@ -299,7 +310,6 @@ final class DisasterScript {
                 "the cluster has settled", () -> cluster.operator.settled() && cluster.allNodesUse(cluster.ring()));
         cluster.awaitSettled();
         observe(1_000);
-        watch.awaitEqualToStoreAndClose();
     }
 
     /** Asserts that a loss in the primary changes nothing in the secondary, and that the archive keeps the earlier state. */

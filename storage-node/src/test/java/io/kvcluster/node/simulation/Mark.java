@@ -41,6 +41,7 @@ enum Mark {
     // backup
     ARCHIVE_CHAIN_ENDED,
     ARCHIVE_RESTORED_TO_A_TIME,
+    ARCHIVE_CUT_CHECKED,
     RESTORED_INTO_A_CLUSTER,
     RESTORED_INTO_SINGLE_LEADER,
     DISK_LOST_WHILE_LOADING,
@@ -267,6 +268,7 @@ enum Mark {
         return EnumSet.of(
                 ARCHIVE_CHAIN_ENDED,
                 ARCHIVE_RESTORED_TO_A_TIME,
+                ARCHIVE_CUT_CHECKED,
                 RESTORED_INTO_A_CLUSTER,
                 RESTORED_INTO_SINGLE_LEADER,
                 DISK_LOST_WHILE_LOADING);

@@ -260,7 +260,7 @@ final class PowerCutRun {
                 .post(() -> node.store.append(
                         partition, name(key), meta, value(key, version).array(), stamp.hlc, result -> {
                             pending.remove((Integer) version);
-                            if (result instanceof AppendResult.Durable(long lsn)) {
+                            if (result instanceof AppendResult.Durable(long lsn, var _)) {
                                 promise.acknowledgedOrRead = Math.max(promise.acknowledgedOrRead, version);
                             }
                         }));

@@ -3,8 +3,10 @@ package io.kvcluster.node.feed.journal;
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
+import io.kvcluster.node.replica.FeedReplica;
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.proto.feed.ChangedKey;
+import io.kvcluster.proto.feed.LogLocation;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +16,17 @@ import org.jspecify.annotations.Nullable;
  * garbage collector does not trace them. Confined to its loop.
  */
 final class ChangeJournal {
-    /** An entry consists of its position (8 bytes), digest (8), value size (4), partition (2), key size (2) and key. */
+    /** An entry consists of its position (8 bytes), digest (8), value size (4), partition (2), key size (2) and key.
+     * If the partition has the bit {@link #VERSIONED}, the timestamp (8) and the location (12) follow. */
     private static final int HEADER_BYTES = 24;
 
+    private static final int VERSION_BYTES = 20;
+    private static final int VERSIONED = 1 << 15;
     private static final int DIGEST_OFFSET = 8;
     private static final int VALUE_BYTES_OFFSET = 16;
     private static final int PARTITION_OFFSET = 20;
     private static final int KEY_BYTES_OFFSET = 22;
+    private static final FeedReplica.Place NOWHERE = new FeedReplica.Place(0, 0, 0);
     private static final int CHUNK_BYTES = 8 << 10;
     private static final int MIN_CHUNKS = 4;
 
@@ -42,7 +48,15 @@ final class ChangeJournal {
         }
 
         int partition() {
-            return bytes.getChar(offset + PARTITION_OFFSET);
+            return bytes.getChar(offset + PARTITION_OFFSET) & ~VERSIONED;
+        }
+
+        private boolean isVersioned() {
+            return (bytes.getChar(offset + PARTITION_OFFSET) & VERSIONED) != 0;
+        }
+
+        private int size() {
+            return HEADER_BYTES + keyBytes() + (isVersioned() ? VERSION_BYTES : 0);
         }
 
         int keyBytes() {
@@ -50,11 +64,21 @@ final class ChangeJournal {
         }
 
         ChangedKey toReport() {
-            return ChangedKey.newBuilder()
+            ChangedKey.Builder report = ChangedKey.newBuilder()
                     .setKey(ByteString.copyFrom(bytes.array(), offset + HEADER_BYTES, keyBytes()))
                     .setDigest(bytes.getLong(offset + DIGEST_OFFSET))
-                    .setValueBytes(bytes.getInt(offset + VALUE_BYTES_OFFSET))
-                    .build();
+                    .setValueBytes(bytes.getInt(offset + VALUE_BYTES_OFFSET));
+            if (isVersioned()) {
+                int at = offset + HEADER_BYTES + keyBytes();
+                report.setHlc(bytes.getLong(at));
+                if (bytes.getInt(at + 16) != 0) {
+                    report.setLocation(LogLocation.newBuilder()
+                            .setSegment(bytes.getInt(at + 8))
+                            .setOffset(bytes.getInt(at + 12))
+                            .setLength(bytes.getInt(at + 16)));
+                }
+            }
+            return report.build();
         }
     }
 
@@ -107,7 +131,23 @@ final class ChangeJournal {
 
     /** Returns the entry's position. */
     long append(int partition, Key key, long digest, int valueBytes) {
-        Chunk chunk = chunkWithRoomFor(HEADER_BYTES + key.bytes().length);
+        return start(partition, key, digest, valueBytes, 0).lastPosition;
+    }
+
+    /**
+     * Appends an entry from which an archive can find the record after it was replaced.
+     *
+     * @param at null if the record cannot be read from the log
+     */
+    long append(int partition, Key key, long digest, int valueBytes, long hlc, FeedReplica.@Nullable Place at) {
+        Chunk chunk = start(partition | VERSIONED, key, digest, valueBytes, VERSION_BYTES);
+        FeedReplica.Place place = at == null ? NOWHERE : at;
+        chunk.bytes.putLong(hlc).putInt(place.segment()).putInt(place.offset()).putInt(place.length());
+        return chunk.lastPosition;
+    }
+
+    private Chunk start(int partition, Key key, long digest, int valueBytes, int furtherBytes) {
+        Chunk chunk = chunkWithRoomFor(HEADER_BYTES + key.bytes().length + furtherBytes);
         chunk.lastPosition = advance();
         chunk.bytes
                 .putLong(chunk.lastPosition)
@@ -116,7 +156,7 @@ final class ChangeJournal {
                 .putChar((char) partition)
                 .putChar((char) key.bytes().length)
                 .put(key.bytes());
-        return chunk.lastPosition;
+        return chunk;
     }
 
     private Chunk chunkWithRoomFor(int entryBytes) {
@@ -180,9 +220,7 @@ final class ChangeJournal {
         int examined = 0;
         for (Chunk chunk = firstChunkAfter(after); chunk != null; chunk = chunk.newer) {
             entry.bytes = chunk.bytes;
-            for (entry.offset = 0;
-                    entry.offset < chunk.bytes.position();
-                    entry.offset += HEADER_BYTES + entry.keyBytes()) {
+            for (entry.offset = 0; entry.offset < chunk.bytes.position(); entry.offset += entry.size()) {
                 if (entry.position() <= after) {
                     continue;
                 }

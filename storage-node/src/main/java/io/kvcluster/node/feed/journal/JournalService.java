@@ -17,6 +17,7 @@ import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.proto.feed.ChangesRequest;
 import io.kvcluster.proto.feed.ChangesResponse;
 import io.kvcluster.proto.feed.FeedReadRequest;
+import io.kvcluster.proto.feed.LogLocation;
 import io.kvcluster.proto.feed.ScanRequest;
 import io.kvcluster.proto.feed.ScanResponse;
 import io.kvcluster.proto.peer.PeerMessage;
@@ -56,10 +57,15 @@ public final class JournalService {
      * Dependencies.
      *
      * @param replicas indexed by partition
-     *
+     * @param archived whether the journal keeps the timestamps and locations that an archive needs
      */
     public record Setup(
-            NodeContext node, List<FeedReplica> replicas, Groups groups, Coverage coverage, RecordReader reader) {
+            NodeContext node,
+            List<FeedReplica> replicas,
+            Groups groups,
+            Coverage coverage,
+            RecordReader reader,
+            boolean archived) {
         public Setup {
             replicas = List.copyOf(replicas);
         }
@@ -187,6 +193,10 @@ public final class JournalService {
     public void read(int partition, FeedReadRequest request, long deadlineNanos, Consumer<@Nullable ReadRecord> done)
             throws MalformedMessageException {
         Key key = PeerValueDecoder.key(request.getKey());
+        if (request.hasLocation()) {
+            readReplaced(partition, key, request, done);
+            return;
+        }
         setup.reader()
                 .read(
                         partition,
@@ -194,6 +204,21 @@ public final class JournalService {
                         deadlineNanos,
                         () -> canServe(partition, request.getJournalId(), request.getPosition()),
                         done);
+    }
+
+    private void readReplaced(int partition, Key key, FeedReadRequest request, Consumer<@Nullable ReadRecord> done) {
+        Ring ring = setup.node().rings().get();
+        if (ring == null || !canServe(partition, request.getJournalId(), request.getPosition())) {
+            done.accept(null);
+            return;
+        }
+        LogLocation at = request.getLocation();
+        journalOf(partition)
+                .replica(partition)
+                .readAt(
+                        key,
+                        new FeedReplica.Place(at.getSegment(), at.getOffset(), at.getLength()),
+                        record -> done.accept(record == null ? null : new ReadRecord(record, 0, ring.recoveryEpoch())));
     }
 
     /** @param journalId 0 if the request does not depend on an earlier response */

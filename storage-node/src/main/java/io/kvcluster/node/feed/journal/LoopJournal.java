@@ -3,6 +3,7 @@ package io.kvcluster.node.feed.journal;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.replica.FeedReplica;
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.ring.Ring;
 import java.util.Arrays;
@@ -86,7 +87,8 @@ final class LoopJournal {
         lastUsedNanos = setup.node().clock().nanos();
         if (!recording) {
             recording = true;
-            forEachPartition(partition -> replica(partition).attach((key, record) -> record(partition, key, record)));
+            forEachPartition(
+                    partition -> replica(partition).attach((key, record, at) -> record(partition, key, record, at)));
             loop.schedule(TICK_NANOS, this::tick);
         }
     }
@@ -100,15 +102,26 @@ final class LoopJournal {
     }
 
     /** A suspect replica records nothing, because restoring it would overflow the journal. */
-    private void record(int partition, Key key, @Nullable RecordMeta record) {
+    private void record(int partition, Key key, @Nullable RecordMeta record, FeedReplica.@Nullable Place at) {
         if (replica(partition).isSuspect()) {
             generations[partition] = UNKNOWN_GENERATION;
             return;
         }
-        long position = record == null
-                ? journal.append(partition, key, 0, 0)
-                : journal.append(partition, key, record.versionsDigest(), (int) record.valueBytes());
-        parked.onChange(position, partition, key);
+        parked.onChange(append(partition, key, record, at), partition, key);
+    }
+
+    /** The records of Raft-owned keys need no location, because the archive takes them from the Raft log. */
+    private long append(int partition, Key key, @Nullable RecordMeta record, FeedReplica.@Nullable Place at) {
+        if (record == null) {
+            return journal.append(partition, key, 0, 0);
+        }
+        long digest = record.versionsDigest();
+        int valueBytes = (int) record.valueBytes();
+        if (!setup.archived()) {
+            return journal.append(partition, key, digest, valueBytes);
+        }
+        boolean owned = record.ownership() == KeyOwnership.OWNED || record.ownership() == KeyOwnership.RELEASED;
+        return journal.append(partition, key, digest, valueBytes, record.greatestHlc(), owned ? null : at);
     }
 
     private void tick() {
