@@ -11,6 +11,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.kvcluster.client.ValueType;
 import io.kvcluster.client.records.Entry;
 import io.kvcluster.client.records.RecordSource;
+import io.kvcluster.client.records.RedisDatabases;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -22,7 +23,6 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +42,6 @@ public final class RedisRecords implements RecordSource {
     /** A node stores no later time. */
     private static final Instant LATEST_EXPIRY = Instant.ofEpochMilli((1L << 47) - 1);
 
-    private static final ByteString EMPTY_NAME = ByteString.copyFromUtf8("kvcluster.db.0/");
-    private static final Pattern RESERVED = Pattern.compile("kvcluster\\.db\\.(([1-9]|1[0-5])/|0/\\z)");
     private static final String TOO_LARGE = "a value of more than 1 MiB";
 
     /** Redis's memory for the values of one pipeline. No value that fits takes more, so a larger one is not fetched. */
@@ -67,7 +65,7 @@ public final class RedisRecords implements RecordSource {
     public RedisRecords(RedisServer server, Unsupported unsupported) throws IOException {
         this.server = server;
         this.unsupported = unsupported;
-        this.prefix = ByteString.copyFromUtf8(server.database() == 0 ? "" : "kvcluster.db." + server.database() + "/");
+        this.prefix = RedisDatabases.prefix(server.database());
         this.totalKeys = server.call(Long.class, Command.DBSIZE);
     }
 
@@ -124,7 +122,8 @@ public final class RedisRecords implements RecordSource {
         if (prefix.size() + key.length > KEY_BYTES) {
             return Optional.of("a name of more than " + (KEY_BYTES - prefix.size()) + " bytes");
         }
-        return prefix.isEmpty() && RESERVED.matcher(new String(key, UTF_8)).lookingAt()
+        ByteString name = ByteString.copyFrom(key);
+        return prefix.isEmpty() && (name.equals(RedisDatabases.EMPTY_NAME) || !RedisDatabases.isInDatabaseZero(name))
                 ? Optional.of("a name with the reserved prefix of another database")
                 : Optional.empty();
     }
@@ -232,7 +231,7 @@ public final class RedisRecords implements RecordSource {
                     ? ByteString.copyFrom(string)
                     : json(strings(value), candidate.type());
             fetched.add(new Entry(
-                            prefix.isEmpty() && key.isEmpty() ? EMPTY_NAME : prefix.concat(key),
+                            prefix.isEmpty() && key.isEmpty() ? RedisDatabases.EMPTY_NAME : prefix.concat(key),
                             text,
                             expiresAt,
                             List.of())

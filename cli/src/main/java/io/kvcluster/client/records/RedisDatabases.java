@@ -1,0 +1,27 @@
+package io.kvcluster.client.records;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The place of the Redis databases in the key space. Databases 1 to 15 are prefixes, and database 0 has all other keys. */
+public final class RedisDatabases {
+    public static final int COUNT = 16;
+
+    /** Stands for the empty name in database 0, because a key has at least one byte. */
+    public static final ByteString EMPTY_NAME = ByteString.copyFromUtf8("kvcluster.db.0/");
+
+    private static final List<ByteString> PREFIXES =
+            IntStream.range(1, COUNT).mapToObj(RedisDatabases::prefix).toList();
+
+    private RedisDatabases() {}
+
+    /** Empty for database 0. */
+    public static ByteString prefix(int database) {
+        return ByteString.copyFromUtf8(database == 0 ? "" : "kvcluster.db." + database + "/");
+    }
+
+    public static boolean isInDatabaseZero(ByteString key) {
+        return PREFIXES.stream().noneMatch(key::startsWith);
+    }
+}
