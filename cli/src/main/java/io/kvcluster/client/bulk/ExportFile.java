@@ -36,11 +36,15 @@ public final class ExportFile implements Closeable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Null when exporting to a stream, which cannot be resumed. */
-    private final @Nullable Path progressFile;
+    private final @Nullable Path file;
+
+    /** The stream that receives the lines when the export is complete; null if they are written directly. */
+    private final @Nullable OutputStream deferred;
 
     private final WritableByteChannel lines;
-    private final boolean compressed;
-    private Progress progress;
+    private final ExportSelection selection;
+    private volatile Progress progress = Progress.BEGIN;
+    private String watchToken = "";
 
     /**
      * The checkpoint of an export.
@@ -55,30 +59,55 @@ public final class ExportFile implements Closeable {
         static final Progress BEGIN = new Progress(0, ByteString.EMPTY, 0, 0, ExportGaps.NONE);
     }
 
-    private ExportFile(@Nullable Path progressFile, WritableByteChannel lines, boolean compressed, Progress progress) {
-        this.progressFile = progressFile;
+    private ExportFile(
+            @Nullable Path file,
+            @Nullable OutputStream deferred,
+            WritableByteChannel lines,
+            ExportSelection selection) {
+        this.file = file;
+        this.deferred = deferred;
         this.lines = lines;
-        this.compressed = compressed;
-        this.progress = progress;
+        this.selection = selection;
     }
 
-    /** Exports to a stream, without compression or checkpoints. */
-    public static ExportFile into(OutputStream out) {
-        return new ExportFile(null, Channels.newChannel(out), false, Progress.BEGIN);
+    /** Exports to a stream, without compression or checkpoints. Such an export cannot start again, as a cut may. */
+    public static ExportFile into(OutputStream out, ExportSelection selection) {
+        return new ExportFile(null, null, Channels.newChannel(out), selection);
+    }
+
+    /** Like {@link #into}, but keeps the lines in a temporary file without a name until the export is complete. */
+    public static ExportFile deferredInto(OutputStream out, ExportSelection selection) throws IOException {
+        try {
+            FileChannel temporary = FileChannel.open(
+                    Files.createTempFile("kv-export", null),
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.DELETE_ON_CLOSE);
+            return new ExportFile(null, out, temporary, selection);
+        } catch (IOException e) {
+            throw temporaryFileFailed(e);
+        }
+    }
+
+    private static IOException temporaryFileFailed(IOException cause) {
+        return new IOException(
+                "cannot write a temporary file in " + System.getProperty("java.io.tmpdir") + ": " + cause.getMessage()
+                        + ". Export to a file, or set KV_JAVA_OPTIONS=-Djava.io.tmpdir=DIR",
+                cause);
     }
 
     /**
      * @param resume whether to continue an interrupted export to the same file
      * @throws FileAlreadyExistsException if the file holds an interrupted export and {@code resume} is false
-     * @throws IOException if the file exists and is not an interrupted export
+     * @throws IOException if the file exists and is not an interrupted export of the same keys
      */
-    public static ExportFile open(Path file, boolean resume) throws IOException {
+    public static ExportFile open(Path file, boolean resume, ExportSelection selection) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new IOException(
                     file
                             + " is not a regular file. To write to a device or a pipe, export to - and redirect standard output");
         }
-        Path progressFile = file.resolveSibling(file.getFileName() + ".progress");
+        Path progressFile = progressFile(file);
         boolean resumable = Files.exists(progressFile);
         if (Files.exists(file) && !resumable && (!resume || Files.size(file) > 0)) {
             throw new IOException(file + " already exists and has no " + progressFile.getFileName()
@@ -87,18 +116,19 @@ public final class ExportFile implements Closeable {
         if (!resume && Files.exists(file)) {
             throw new FileAlreadyExistsException(file.toString());
         }
-        Progress progress = resume && resumable ? read(progressFile) : Progress.BEGIN;
         FileChannel lines = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
-            if (lines.size() < progress.bytes()) {
-                throw new IOException(
-                        file + " has " + lines.size() + " bytes, but " + progressFile + " records " + progress.bytes()
-                                + ": the file was changed after the export. Remove both files, then export again");
+            ExportFile opened = new ExportFile(file, null, lines, selection);
+            if (resume && resumable) {
+                opened.load(progressFile);
             }
-            boolean compressed = file.toString().endsWith(".gz");
-            lines.truncate(progress.bytes());
-            lines.position(progress.bytes());
-            ExportFile opened = new ExportFile(progressFile, lines, compressed, progress);
+            long bytes = opened.progress.bytes();
+            if (lines.size() < bytes) {
+                throw new IOException(file + " has " + lines.size() + " bytes, but " + progressFile + " records "
+                        + bytes + ": the file was changed after the export. Remove both files, then export again");
+            }
+            lines.truncate(bytes);
+            lines.position(bytes);
             opened.save(); // before the first line, so that an interrupted export always has a progress file
             return opened;
         } catch (IOException e) {
@@ -107,8 +137,32 @@ public final class ExportFile implements Closeable {
         }
     }
 
+    private static Path progressFile(Path file) {
+        return file.resolveSibling(file.getFileName() + ".progress");
+    }
+
+    /** Thread-safe. */
     public Progress progress() {
         return progress;
+    }
+
+    /** Whether the file has lines that were read without a watch, so that it cannot become a cut. */
+    public boolean isLiveCopy() {
+        return watchToken.isEmpty() && !progress.equals(Progress.BEGIN);
+    }
+
+    ExportSelection selection() {
+        return selection;
+    }
+
+    /** The position of the {@link ExportWatch} before the first line was read; empty for none. */
+    String watchToken() {
+        return watchToken;
+    }
+
+    void setWatchToken(String token) throws IOException {
+        watchToken = token;
+        save();
     }
 
     /** Appends the entries, syncs them, and advances the checkpoint to the given key. */
@@ -124,13 +178,18 @@ public final class ExportFile implements Closeable {
             text.append(Escapes.document(JSON.writeValueAsString(json))).append('\n');
         }
         byte[] plain = text.toString().getBytes(StandardCharsets.UTF_8);
+        boolean compressed = file != null && file.toString().endsWith(".gz");
         byte[] bytes = compressed && plain.length > 0 ? gzip(plain) : plain;
         ByteBuffer left = ByteBuffer.wrap(bytes);
-        while (left.hasRemaining()) {
-            lines.write(left);
+        try {
+            while (left.hasRemaining()) {
+                lines.write(left);
+            }
+        } catch (IOException e) {
+            throw deferred == null ? e : temporaryFileFailed(e);
         }
-        if (lines instanceof FileChannel file) {
-            file.force(false);
+        if (file != null && lines instanceof FileChannel channel) {
+            channel.force(false);
         }
         progress = new Progress(
                 partition,
@@ -156,32 +215,58 @@ public final class ExportFile implements Closeable {
     }
 
     private void save() throws IOException {
-        if (progressFile == null) {
+        if (file == null) {
             return;
         }
         ObjectNode json = JSON.createObjectNode().put("partition", progress.partition());
         KeyText.write(json, "after", "afterEncoding", progress.after());
         json.put("keys", progress.keys()).put("bytes", progress.bytes());
+        KeyText.write(json, "prefix", "prefixEncoding", selection.prefix());
+        json.put("onlyDatabaseZero", selection.onlyDatabaseZero()).put("watchToken", watchToken);
         if (!progress.gaps().isEmpty()) {
             progress.gaps().writeTo(json);
         }
+        Path progressFile = progressFile(file);
         Path next = progressFile.resolveSibling(progressFile.getFileName() + ".next");
         Files.writeString(next, JSON.writeValueAsString(json) + "\n");
         Files.move(next, progressFile, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Removes the checkpoint after the export has completed. */
+    /** Removes all lines, so that the export can start again. */
+    void clear() throws IOException {
+        if (!(lines instanceof FileChannel channel)) {
+            throw new IllegalStateException("the lines of a stream cannot be removed");
+        }
+        progress = Progress.BEGIN;
+        setWatchToken("");
+        channel.truncate(0);
+    }
+
+    /** Completes the export: delivers deferred lines, and removes the checkpoint. */
     void finish() throws IOException {
-        if (progressFile != null) {
-            Files.deleteIfExists(progressFile);
+        if (deferred != null && lines instanceof FileChannel temporary) {
+            Channels.newInputStream(temporary.position(0)).transferTo(deferred);
+            deferred.flush();
+        }
+        if (file != null) {
+            Files.deleteIfExists(progressFile(file));
         }
     }
 
-    private static Progress read(Path file) throws IOException {
-        String invalid = file + " is not a progress file of kv export. Remove it and the export, then export again";
+    /** Removes a failed export. The checkpoint is removed last, because a file without one looks complete. */
+    public void delete() throws IOException {
+        if (file != null) {
+            Files.deleteIfExists(file);
+            Files.deleteIfExists(progressFile(file));
+        }
+    }
+
+    private void load(Path checkpoint) throws IOException {
+        String invalid =
+                checkpoint + " is not a progress file of kv export. Remove it and the export, then export again";
         JsonNode json;
         try {
-            json = JSON.readTree(file.toFile());
+            json = JSON.readTree(checkpoint.toFile());
         } catch (JsonProcessingException e) {
             throw new IOException(invalid, e);
         }
@@ -190,7 +275,16 @@ public final class ExportFile implements Closeable {
                 || !json.path("after").isTextual()) {
             throw new IOException(invalid);
         }
-        return new Progress(
+        ExportSelection started = new ExportSelection(
+                json.path("prefix").isTextual() ? KeyText.read(json, "prefix", "prefixEncoding") : ByteString.EMPTY,
+                json.path("onlyDatabaseZero").asBoolean());
+        if (!started.equals(selection)) {
+            throw new IOException("--prefix and --database select " + selection.describe() + ", but " + checkpoint
+                    + " belongs to an export of " + started.describe()
+                    + ". Resume with the same options, or choose another file");
+        }
+        watchToken = json.path("watchToken").asText("");
+        progress = new Progress(
                 json.path("partition").asInt(),
                 KeyText.read(json, "after", "afterEncoding"),
                 json.path("keys").asLong(),

@@ -23,7 +23,7 @@ public record ExportGaps(
         List<String> unreachableMembers,
         long unreadableKeys,
         long unappliedKeys) {
-    static final ExportGaps NONE = new ExportGaps(List.of(), List.of(), List.of(), List.of(), 0, 0);
+    public static final ExportGaps NONE = new ExportGaps(List.of(), List.of(), List.of(), List.of(), 0, 0);
 
     public ExportGaps {
         missingPartitions = missingPartitions.stream().distinct().sorted().toList();

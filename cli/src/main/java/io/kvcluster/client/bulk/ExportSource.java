@@ -1,12 +1,15 @@
 package io.kvcluster.client.bulk;
 
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.KvClient;
+import io.kvcluster.client.Level;
+import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.records.Entry;
 import java.io.IOException;
 import java.util.List;
 
-/** Supplies the entries of an export. */
-interface ExportSource {
+/** Supplies the selected entries of an export, in consecutive partitions. */
+public interface ExportSource {
     /**
      * Consecutive entries of one partition.
      *
@@ -19,8 +22,18 @@ interface ExportSource {
 
     /** Receives the chunks of a partition in key order. */
     interface Sink {
-        void accept(Chunk chunk) throws IOException;
+        void accept(Chunk chunk) throws IOException, InterruptedException;
     }
+
+    /** Reads the current values: at level local from the surviving replicas, otherwise from a quorum. The client must have a ring. */
+    static ExportSource ofCluster(KvClient client, RequestOptions request, ExportSelection selection) {
+        return request.level() == Level.LOCAL
+                ? new SurvivorSource(client, request.timeout(), selection)
+                : new QuorumSource(client, request, selection);
+    }
+
+    /** A source that is ordered only by key has one partition. */
+    int partitions();
 
     /** @param after the last key that is already exported; empty for none */
     void export(int partition, ByteString after, Sink sink) throws IOException, InterruptedException;

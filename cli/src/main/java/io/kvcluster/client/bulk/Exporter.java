@@ -2,48 +2,45 @@ package io.kvcluster.client.bulk;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.Level;
-import io.kvcluster.client.RequestOptions;
-import io.kvcluster.ring.Ring;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes every key and its value, partition by partition, with keys in byte order. An export is not a snapshot. At level local, it reads from a
- * {@link SurvivorSource}; at other levels, from a {@link QuorumSource}. One thread runs it; any thread may read its counters.
+ * Writes the entries of an {@link ExportSource}, partition by partition, with keys in byte order. One thread runs it; any
+ * thread may read its counters.
  */
 public final class Exporter {
-    private final ExportSource source;
+    private static final int ATTEMPTS = 3;
+
+    /**
+     * An attempt that has seen a change continues up to this many keys. Its reads repair stale replicas, which a watch
+     * reports as changes, so the next attempt would otherwise fail at the next stale key.
+     */
+    private static final long MAX_KEYS_OF_FAILED_ATTEMPT = 100_000;
+
     private final ExportFile file;
     private final AtomicLong withSiblings = new AtomicLong();
     private final AtomicLong deletedOrExpired = new AtomicLong();
-    private volatile int partition;
-    private volatile long exported;
-    private volatile long bytes;
+    private volatile double fraction;
 
-    public Exporter(KvClient client, RequestOptions request, ExportFile file) {
-        this.source = request.level() == Level.LOCAL
-                ? new SurvivorSource(client, request.timeout())
-                : new QuorumSource(client, request);
+    public Exporter(ExportFile file) {
         this.file = file;
-        this.partition = file.progress().partition();
-        this.exported = file.progress().keys();
-        this.bytes = file.progress().bytes();
     }
 
-    /** Returns the partition that is being exported. */
-    public int partition() {
-        return partition;
+    /** Returns the share of the partitions that are exported. */
+    public double fraction() {
+        return fraction;
     }
 
     /** Returns the number of keys written, including those written before the export was resumed. */
     public long exported() {
-        return exported;
+        return file.progress().keys();
     }
 
     public long bytes() {
-        return bytes;
+        return file.progress().bytes();
     }
 
     /** Keys that had several values, in this run. At level local, only the newest value is written. */
@@ -61,23 +58,72 @@ public final class Exporter {
         return file.progress().gaps();
     }
 
-    /** @throws IOException naming the partition or key that could not be listed, read or written; the export can be resumed */
-    public void run(Ring ring) throws IOException, InterruptedException {
-        ByteString after = file.progress().after();
-        for (int p = file.progress().partition(); p < ring.partitions(); p++) {
-            partition = p;
-            source.export(p, after, this::append);
-            after = ByteString.EMPTY;
-            file.append(p + 1, after, List.of(), ExportGaps.NONE);
-        }
+    /**
+     * Exports the source without a check for changes. The result is a cut only if the source is one.
+     *
+     * @throws IOException naming the partition or key that could not be listed, read or written; the export can be resumed
+     */
+    public void copy(ExportSource source) throws IOException, InterruptedException {
+        file.setWatchToken("");
+        write(source, _ -> {});
         file.finish();
     }
 
-    private void append(ExportSource.Chunk chunk) throws IOException {
-        file.append(partition, chunk.upTo(), chunk.entries(), chunk.gaps());
-        exported = file.progress().keys();
-        bytes = file.progress().bytes();
-        withSiblings.addAndGet(chunk.withSiblings());
-        deletedOrExpired.addAndGet(chunk.deletedOrExpired());
+    /**
+     * Like {@link #copy}, but completes the export only if no selected key changed meanwhile.
+     *
+     * @param source reads the client's cluster at a linearizable level
+     * @throws KeysChangedException if every attempt failed; the file is then empty, and can take another source
+     */
+    public void cut(ExportSource source, KvClient client, Duration timeout) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                attemptCut(source, client, timeout);
+                file.finish();
+                return;
+            } catch (KeysChangedException e) {
+                file.clear();
+                withSiblings.set(0);
+                deletedOrExpired.set(0);
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void attemptCut(ExportSource source, KvClient client, Duration timeout)
+            throws IOException, InterruptedException {
+        try (ExportWatch watch = new ExportWatch(client, file.selection(), timeout)) {
+            file.setWatchToken(watch.start(file.watchToken()));
+            write(source, _ -> {
+                watch.poll();
+                if (exported() >= MAX_KEYS_OF_FAILED_ATTEMPT) {
+                    requireUnchanged(watch);
+                }
+            });
+            watch.finish();
+            requireUnchanged(watch);
+        }
+    }
+
+    private static void requireUnchanged(ExportWatch watch) throws KeysChangedException {
+        if (watch.sawChanges()) {
+            throw new KeysChangedException(watch.describeChanges());
+        }
+    }
+
+    private void write(ExportSource source, ExportSource.Sink written) throws IOException, InterruptedException {
+        while (file.progress().partition() < source.partitions()) {
+            int partition = file.progress().partition();
+            fraction = partition / (double) source.partitions();
+            source.export(partition, file.progress().after(), chunk -> {
+                file.append(partition, chunk.upTo(), chunk.entries(), chunk.gaps());
+                withSiblings.addAndGet(chunk.withSiblings());
+                deletedOrExpired.addAndGet(chunk.deletedOrExpired());
+                written.accept(chunk);
+            });
+            file.append(partition + 1, ByteString.EMPTY, List.of(), ExportGaps.NONE);
+        }
     }
 }

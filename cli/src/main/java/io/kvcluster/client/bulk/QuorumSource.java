@@ -13,28 +13,42 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** Lists keys at a quorum of replicas and reads each value at the requested level. Fails rather than omit an acknowledged key. */
+/**
+ * Lists keys at a quorum of replicas and reads each value at the requested level. Fails rather than omit an acknowledged key.
+ *
+ * <p><b>Must</b>: keys without a value are read too, because a committed transaction may be about to create them. A prefix
+ * listing omits these keys.
+ */
 final class QuorumSource implements ExportSource {
     private static final int READS_IN_FLIGHT = 64;
 
     private final KvClient client;
     private final RequestOptions request;
+    private final ExportSelection selection;
     private final PartitionKeys listing;
 
-    QuorumSource(KvClient client, RequestOptions request) {
+    QuorumSource(KvClient client, RequestOptions request, ExportSelection selection) {
         this.client = client;
         this.request = request;
+        this.selection = selection;
         this.listing = new PartitionKeys(client, request.timeout());
     }
 
     @Override
+    public int partitions() {
+        return client.ring().orElseThrow().partitions();
+    }
+
+    @Override
     public void export(int partition, ByteString after, Sink sink) throws IOException, InterruptedException {
-        PartitionKeys.Page page = listing.next(partition, after);
+        PartitionKeys.Page page = listing.next(partition, selection.seek(after));
         while (true) {
-            for (List<ByteString> keys : Lists.partition(page.keys(), READS_IN_FLIGHT)) {
+            List<ByteString> selected =
+                    page.keys().stream().filter(selection::includes).toList();
+            for (List<ByteString> keys : Lists.partition(selected, READS_IN_FLIGHT)) {
                 sink.accept(read(keys));
             }
-            if (page.last()) {
+            if (page.last() || selection.endsBefore(page.keys().getLast())) {
                 return;
             }
             page = listing.next(partition, page.keys().getLast());

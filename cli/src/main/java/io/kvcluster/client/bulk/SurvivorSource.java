@@ -34,16 +34,23 @@ final class SurvivorSource implements ExportSource {
 
     private final KvClient client;
     private final Duration timeout;
+    private final ExportSelection selection;
     private final Map<String, ReplicaReader> readers = new HashMap<>();
 
-    SurvivorSource(KvClient client, Duration timeout) {
+    SurvivorSource(KvClient client, Duration timeout, ExportSelection selection) {
         this.client = client;
         this.timeout = timeout;
+        this.selection = selection;
     }
 
     @Override
-    public void export(int partition, ByteString after, Sink sink) throws IOException {
-        ByteString upTo = after;
+    public int partitions() {
+        return client.ring().orElseThrow().partitions();
+    }
+
+    @Override
+    public void export(int partition, ByteString after, Sink sink) throws IOException, InterruptedException {
+        ByteString upTo = selection.seek(after);
         while (true) {
             Ring ring = client.ring().orElseThrow();
             Map<Member, ListKeysResponse> pages = pages(ring.holders(partition), partition, upTo);
@@ -58,8 +65,9 @@ final class SurvivorSource implements ExportSource {
                     .forEach(record -> byKey.computeIfAbsent(record.getKey(), _ -> new ArrayList<>())
                             .add(record));
             upTo = byKey.isEmpty() ? upTo : byKey.lastKey();
+            byKey.keySet().removeIf(key -> !selection.includes(key));
             sink.accept(merge(byKey.values(), upTo, replicaGaps(ring, partition, pages)));
-            if (end.isEmpty()) {
+            if (end.isEmpty() || selection.endsBefore(upTo)) {
                 return;
             }
         }

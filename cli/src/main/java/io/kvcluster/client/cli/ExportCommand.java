@@ -1,22 +1,28 @@
 package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.bulk.ExportFile;
 import io.kvcluster.client.bulk.ExportGaps;
+import io.kvcluster.client.bulk.ExportSelection;
+import io.kvcluster.client.bulk.ExportSource;
 import io.kvcluster.client.bulk.Exporter;
+import io.kvcluster.client.bulk.KeyText;
+import io.kvcluster.client.bulk.KeysChangedException;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ProgressLine;
 import io.kvcluster.client.cli.common.Units;
-import io.kvcluster.ring.Ring;
+import io.kvcluster.client.records.RedisDatabases;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,9 +35,9 @@ import picocli.CommandLine.Spec;
         name = "export",
         mixinStandardHelpOptions = true,
         description = {
-            "Export all keys and values as JSON Lines, for kv import.",
-            "An export is not a snapshot. It includes every write that was acknowledged at quorum before it started, unless the key has changed since. If it is interrupted, continue with --resume.",
-            "With --consistency local, no quorum or leader is needed: the command exports the data of the reachable replicas and reports the data that may be missing."
+            "Export keys and values as JSON Lines, for kv import.",
+            "An export is a cut: it shows the state of one instant. If the selected keys change during each of three attempts, it fails and leaves no file, unless --live is set. If it is interrupted, continue with --resume.",
+            "With --consistency local, no quorum or leader is needed: the command makes a live copy of the reachable replicas and reports the data that may be missing."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ExportCommand implements Callable<Integer> {
@@ -55,51 +61,132 @@ final class ExportCommand implements Callable<Integer> {
             paramLabel = "LEVEL",
             defaultValue = "quorum",
             description =
-                    "Consistency level of the reads; local exports from surviving replicas. Default: ${DEFAULT-VALUE}.")
+                    "Consistency level of the reads; local exports from surviving replicas, and one and eventual need --live. Default: ${DEFAULT-VALUE}.")
     private Level level;
 
     @Option(names = "--resume", description = "Resume an interrupted export to FILE.")
     private boolean resume;
 
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            defaultValue = "",
+            description =
+                    "Export only the keys that start with PREFIX. With --database, it applies to the names in that database.")
+    private String prefix;
+
+    @Option(names = "--base64", description = "Decode PREFIX from base64.")
+    private boolean base64;
+
+    @Option(
+            names = "--database",
+            paramLabel = "N",
+            description = "Export only the keys of this Redis database, from 0 to 15.")
+    private @Nullable Integer database;
+
+    @Option(
+            names = "--live",
+            description =
+                    "Allow keys to change during the export. The file may then show a state that never existed, such as a part of a transaction.")
+    private boolean live;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (ExportFile lines = open();
-                KvClient client = level == Level.LOCAL ? SurvivorConnection.open(connection) : connection.open()) {
+        checkLevel();
+        ExportSelection selection = selection();
+        try (ExportFile lines = open(selection)) {
+            if (isCut() && lines.isLiveCopy()) {
+                throw new IOException(file + " is an interrupted live copy, which cannot become a cut."
+                        + " Add --live to resume it, or choose another file");
+            }
+            return export(lines, selection);
+        }
+    }
+
+    private int export(ExportFile lines, ExportSelection selection) throws IOException, InterruptedException {
+        try (KvClient client = level == Level.LOCAL ? SurvivorConnection.open(connection) : connection.open()) {
             if (client.awaitRing(connection.timeout()).isEmpty()) {
                 throw new IOException(connection.noRing(client));
             }
-            Ring ring = client.ring().orElseThrow();
-            Exporter exporter = new Exporter(client, connection.options(level), lines);
+            ExportSource source = ExportSource.ofCluster(client, connection.options(level), selection);
+            Exporter exporter = new Exporter(lines);
             long begin = System.nanoTime();
-            try (ProgressLine _ = ProgressLine.start(output.err(), () -> line(exporter, ring, begin))) {
-                exporter.run(ring);
-            } catch (IOException e) {
+            try (ProgressLine _ = ProgressLine.start(output.err(), () -> line(exporter, begin))) {
+                if (isCut()) {
+                    exporter.cut(source, client, connection.timeout());
+                } else {
+                    exporter.copy(source);
+                }
+            } catch (KeysChangedException e) {
+                lines.delete();
                 throw new IOException(
-                        e.getMessage() + "\n" + Units.count(exporter.exported()) + " keys were written to "
-                                + (file.equals("-") ? "standard output" : file)
-                                + (file.equals("-")
-                                        ? ""
-                                        : "; resume with: "
-                                                + connection.command(
-                                                        "export",
-                                                        "--resume " + file + " --consistency " + level.label())),
+                        e.getMessage()
+                                + "\nNothing was exported, because the result could show a state that never existed."
+                                + " Stop the writers, select other keys with --prefix or --database, or add --live to accept such a copy",
                         e);
+            } catch (IOException e) {
+                throw new IOException(e.getMessage() + describeInterruption(exporter), e);
             }
             report(exporter, begin);
             return exporter.gaps().hasUnreadData() ? ExitCode.FAILED : ExitCode.OK;
         }
     }
 
-    private ExportFile open() throws IOException {
+    /** Surviving replicas cannot be watched, so level local implies a live copy. */
+    private boolean isCut() {
+        return !live && level != Level.LOCAL;
+    }
+
+    private void checkLevel() {
+        if (isCut() && level != Level.QUORUM && level != Level.ALL && level != Level.STRONG) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--consistency is " + level.label()
+                            + ", but a cut needs quorum, all or strong. Choose one of these, or add --live");
+        }
+    }
+
+    private ExportSelection selection() {
+        if (database != null && (database < 0 || database >= RedisDatabases.COUNT)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--database is " + database + ", but must be from 0 to " + (RedisDatabases.COUNT - 1));
+        }
+        ByteString ofDatabase = database == null ? ByteString.EMPTY : RedisDatabases.prefix(database);
+        ByteString ofNames = ByteString.copyFrom(Outcomes.bytes(prefix, base64));
+        int maxBytes = ExportSelection.MAX_PREFIX_BYTES - ofDatabase.size();
+        if (ofNames.size() > maxBytes) {
+            throw new ParameterException(
+                    spec.commandLine(), "--prefix has " + ofNames.size() + " bytes, but must have at most " + maxBytes);
+        }
+        return new ExportSelection(ofDatabase.concat(ofNames), database != null && database == 0);
+    }
+
+    private String describeInterruption(Exporter exporter) {
+        String written = "\n" + Units.count(exporter.exported()) + " keys were written to ";
+        if (file.equals("-")) {
+            return isCut() ? "" : written + "standard output";
+        }
+        String arguments = "--resume " + file + " --consistency " + level.label()
+                + (prefix.isEmpty() ? "" : " --prefix=" + KeyText.argument(ByteString.copyFromUtf8(prefix)))
+                + (base64 ? " --base64" : "")
+                + (database == null ? "" : " --database " + database)
+                + (live ? " --live" : "");
+        return written + file + "; resume with: " + connection.command("export", arguments);
+    }
+
+    private ExportFile open(ExportSelection selection) throws IOException {
         if (file.equals("-")) {
             if (resume) {
                 throw new ParameterException(
                         spec.commandLine(), "--resume requires a file: an export to standard output cannot be resumed");
             }
-            return ExportFile.into(output.stream());
+            return isCut()
+                    ? ExportFile.deferredInto(output.stream(), selection)
+                    : ExportFile.into(output.stream(), selection);
         }
         try {
-            return ExportFile.open(Path.of(file), resume);
+            return ExportFile.open(Path.of(file), resume, selection);
         } catch (FileAlreadyExistsException e) {
             throw new IOException(
                     file + " already exists: add --resume to continue an interrupted export, or choose another file",
@@ -111,10 +198,9 @@ final class ExportCommand implements Callable<Integer> {
         return Duration.ofNanos(System.nanoTime() - begin);
     }
 
-    private static String line(Exporter exporter, Ring ring, long begin) {
-        double fraction = exporter.partition() / (double) ring.partitions();
+    private static String line(Exporter exporter, long begin) {
         double seconds = Math.max(0.001, elapsed(begin).toMillis() / 1e3);
-        return Units.progress(fraction) + Units.count(exporter.exported()) + " keys, "
+        return Units.progress(exporter.fraction()) + Units.count(exporter.exported()) + " keys, "
                 + Units.bytes(exporter.bytes() / seconds) + "/s";
     }
 
@@ -123,7 +209,7 @@ final class ExportCommand implements Callable<Integer> {
         json.put("withSiblings", exporter.withSiblings()).put("deletedOrExpired", exporter.deletedOrExpired());
         json.put("seconds", elapsed(begin).toMillis() / 1e3);
         ExportGaps gaps = exporter.gaps();
-        json.put("complete", gaps.isEmpty());
+        json.put("complete", gaps.isEmpty()).put("cut", isCut());
         if (!gaps.isEmpty()) {
             gaps.writeTo(json);
             output.error(ExportWarnings.of(gaps));
@@ -138,10 +224,11 @@ final class ExportCommand implements Callable<Integer> {
         }
         output.result(json, out -> {
             out.printf(
-                    "%s keys, %s in %s%s%n",
+                    "%s keys, %s in %s%s%s%n",
                     Units.count(exporter.exported()),
                     Units.bytes(exporter.bytes()),
                     Units.duration(elapsed(begin)),
+                    isCut() ? "" : " (live copy)",
                     gaps.isEmpty() ? "" : " (partial export)");
             if (exporter.withSiblings() > 0) {
                 out.println(Units.count(exporter.withSiblings()) + " keys have several values (siblings)");

@@ -17,15 +17,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ExportTest {
@@ -85,6 +89,32 @@ class ExportTest {
                 .hasSize(501)
                 .allMatch(line -> line.startsWith("{\"key\":"));
         assertThat(Path.of("-")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"quorum", "local"})
+    void selectsAPrefixOrADatabase(String level) throws IOException {
+        for (String key : List.of(
+                "kvcluster.db.0/", "kvcluster.db.1/a", "kvcluster.db.1/b", "kvcluster.db.15/a", "kvcluster.db.16/a")) {
+            put(key, ByteString.EMPTY);
+        }
+        assertThat(selected(level, "--prefix=key-2"))
+                .hasSize(111)
+                .contains("key-2")
+                .allMatch(key -> key.startsWith("key-2"));
+        assertThat(selected(level, "--prefix=/wA=", "--base64")).containsExactly("/wAK");
+        assertThat(selected(level, "--prefix=" + "k".repeat(4096))).isEmpty();
+        assertThat(selected(level, "--database=1")).containsExactlyInAnyOrder("kvcluster.db.1/a", "kvcluster.db.1/b");
+        assertThat(selected(level, "--database=1", "--prefix=b")).containsExactly("kvcluster.db.1/b");
+        assertThat(selected(level, "--database=0")).hasSize(KEYS + 3).contains("kvcluster.db.0/", "kvcluster.db.16/a");
+    }
+
+    @Test
+    void rejectsAnInvalidSelection() {
+        assertThat(export("--database=16").err()).contains("--database is 16, but must be from 0 to 15");
+        assertThat(export("--database=1", "--prefix=" + "k".repeat(4096)).err())
+                .contains("--prefix has 4096 bytes, but must have at most 4081");
+        assertThat(directory).isEmptyDirectory();
     }
 
     /** The first replica does not list the key, but every majority includes a replica that does. */
@@ -151,6 +181,14 @@ class ExportTest {
         return values;
     }
 
+    private Set<String> selected(String level, String... options) throws IOException {
+        Files.deleteIfExists(file());
+        Kv export = export(Stream.concat(Stream.of("--consistency=" + level), Stream.of(options))
+                .toArray(String[]::new));
+        assertThat(export.code()).as(export.err()).isEqualTo(0);
+        return exported();
+    }
+
     private Set<String> exported() throws IOException {
         Set<String> keys = new HashSet<>();
         for (String line : Files.readAllLines(file())) {
@@ -160,9 +198,7 @@ class ExportTest {
     }
 
     private Kv export(String... more) {
-        return Kv.run(java.util.stream.Stream.concat(
-                        java.util.stream.Stream.of("export", file().toString(), server()),
-                        java.util.stream.Stream.of(more))
+        return Kv.run(Stream.concat(Stream.of("export", file().toString(), server()), Stream.of(more))
                 .toArray(String[]::new));
     }
 
