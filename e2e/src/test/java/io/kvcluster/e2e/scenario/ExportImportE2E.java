@@ -42,15 +42,8 @@ final class ExportImportE2E {
         assertThat(node.put(deleted, "gone", "consistency=quorum").status()).isEqualTo(200);
         assertThat(node.delete(deleted, "consistency=quorum").status()).isEqualTo(200);
 
-        Path all = directory.resolve("all.jsonl");
-        run(cluster, "export", all.toString());
-        // The other scenarios' keys stay as they are.
         Path own = directory.resolve("own.jsonl");
-        Files.write(
-                own,
-                Files.readAllLines(all).stream()
-                        .filter(line -> line.contains("\"" + PREFIX))
-                        .toList());
+        run(cluster, "export", own.toString(), "--prefix", PREFIX);
         assertThat(Files.readAllLines(own)).hasSize(KEYS).noneMatch(line -> line.contains(deleted));
 
         values.keySet().forEach(key -> node.delete(key, "consistency=quorum"));

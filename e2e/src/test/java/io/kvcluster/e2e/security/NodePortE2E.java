@@ -214,7 +214,7 @@ final class NodePortE2E {
         kv(connection, "put", "-c", "quorum", "cli", "round " + round);
         kv(connection, "status");
         Path export = directory.resolve("export-" + round + ".jsonl");
-        kv(connection, "export", export.toString());
+        kv(connection, "export", "--live", export.toString());
         assertThat(Files.readString(export)).contains("\"round " + round + "\"");
         LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
     }

@@ -101,7 +101,7 @@ final class PolicyChange {
         if (keys > 0) {
             return unconfirmed(
                     (keys == 1 ? "1 key has" : keys + " keys have") + " siblings",
-                    "find them with kv export, and write each with the context of a read");
+                    "find them with kv export --live, and write each with the context of a read");
         }
         if (missing.isPresent()) {
             return checking(missing.get().getName() + " has counted its keys with siblings");

@@ -126,7 +126,7 @@ final class Recoverability {
             return unmet(
                     "ClockSetBack",
                     "the cluster's timestamps are ahead of the members' clocks, so no new recovery point or backup can be named until the clocks catch up",
-                    "wait for as long as the clocks were set back, which kvstore_hlc_ahead_seconds shows; kv export copies the current data meanwhile");
+                    "wait for as long as the clocks were set back, which kvstore_hlc_ahead_seconds shows; kv export --live copies the current data meanwhile");
         }
         Optional<Condition> before = conditions.previous(TYPE);
         if (before.filter(Conditions::isTrue).isPresent()
