@@ -14,9 +14,9 @@ enum Difference {
     DELETED,
     /** It has another value, type or expiry time now. */
     CHANGED,
-    /** It had no value, and has one now. */
+    /** It had no value, or one that has expired since, and has a value now. */
     CREATED,
-    /** The earlier value has reached its expiry time since. */
+    /** The earlier value has expired since, and it has no value now. */
     EXPIRED,
     UNCHANGED,
     /** It had no value, and has none now. */
@@ -37,11 +37,9 @@ enum Difference {
                 && (earlier.isEmpty() || found.version() > earlier.getFirst().getVersion())) {
             return UNCHANGED;
         }
-        if (then.isEmpty()) {
-            return CREATED;
-        }
         if (restorable.isEmpty()) {
-            return EXPIRED;
+            // The cluster still returns the earlier value if its clock is behind this one.
+            return !then.isEmpty() && isSame(then, found, current) ? UNCHANGED : CREATED;
         }
         return isSame(restorable, found, current) ? UNCHANGED : CHANGED;
     }

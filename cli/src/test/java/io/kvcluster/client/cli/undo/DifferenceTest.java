@@ -37,9 +37,21 @@ class DifferenceTest {
         assertThat(of(archived(), MISSING)).isEqualTo(Difference.DELETED);
         assertThat(of(archived().setExpiresAtMillis(201), MISSING)).isEqualTo(Difference.DELETED);
         assertThat(of(archived().setExpiresAtMillis(200), MISSING)).isEqualTo(Difference.EXPIRED);
-        assertThat(of(archived().setExpiresAtMillis(200), written("new", 150))).isEqualTo(Difference.EXPIRED);
         assertThat(of(archived().setExpiresAtMillis(100), MISSING)).isEqualTo(Difference.ABSENT);
         assertThat(of(archived().setDeleted(true), MISSING)).isEqualTo(Difference.ABSENT);
+    }
+
+    @Test
+    void anEarlierValueThatHasExpiredSinceCountsAsAbsent() {
+        assertThat(of(archived().setExpiresAtMillis(200), written("new", 150))).isEqualTo(Difference.CREATED);
+    }
+
+    @Test
+    void anEarlierValueThatTheClusterHasNotExpiredYetIsNotNew() {
+        Reading current =
+                new Reading(written("old", 50).outcome(), Optional.of(Instant.ofEpochMilli(200)), List.of());
+
+        assertThat(of(archived().setExpiresAtMillis(200), current)).isEqualTo(Difference.UNCHANGED);
     }
 
     @Test
