@@ -88,7 +88,10 @@ final class UndoE2E {
                 put(client, "user/1", "changed");
                 put(client, "user/new", "created");
 
-                JsonNode preview = kv("undo", "--prefix", "user/", "--time", time.toString());
+                JsonNode withoutTtl = kv("undo", "--prefix", "user/", "--time", time.toString());
+                assertThat(counts(withoutTtl)).containsExactly(DELETED - 3, 1, 1, 0);
+                assertThat(withoutTtl.required("ttl").asInt()).isEqualTo(2);
+                JsonNode preview = kv("undo", "--prefix", "user/", "--time", time.toString(), "--include-ttl");
                 assertThat(counts(preview)).containsExactly(DELETED - 1, 1, 1, 0);
                 assertThat(contents(client)).containsOnlyKeys("user/1", "user/new");
 
@@ -118,6 +121,7 @@ final class UndoE2E {
                         time.toString(),
                         "--overwrite",
                         "--delete-new",
+                        "--include-ttl",
                         "--confirm");
                 assertThat(counts(exact)).containsExactly(0, 1, 1, DELETED - 1);
                 assertThat(contents(client)).isEqualTo(before);
@@ -159,7 +163,7 @@ final class UndoE2E {
     /** The second command must keep the time that the age meant for the first. */
     private void resumesAfterAKill(KvClient client, Instant time) throws IOException, InterruptedException {
         String age = Duration.between(time.minusMillis(500), Instant.now()).toMillis() + "ms ago";
-        List<String> arguments = arguments("undo", "--prefix", "user/", "--time", age, "--confirm");
+        List<String> arguments = arguments("undo", "--prefix", "user/", "--time", age, "--include-ttl", "--confirm");
         Kv kv = new Kv(target, directory);
         Process process = kv.start(arguments);
         try {
@@ -184,10 +188,10 @@ final class UndoE2E {
     private void timeOneCommand(Cluster cluster, Instant time) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         if (target.abilities().contains(Ability.LOCAL_MODE)) {
-            kv("undo", "--prefix", "user/", "--time", time.toString(), "--confirm");
+            kv("undo", "--prefix", "user/", "--time", time.toString(), "--include-ttl", "--confirm");
         } else {
             Kubectl.ExitResult result = Kubectl.of(target)
-                    .kv("undo", cluster.name(), "--prefix", "user/", "--time", time.toString(), "--confirm");
+                    .kv("undo", cluster.name(), "--prefix", "user/", "--time", time.toString(), "--include-ttl", "--confirm");
             assertThat(result.exitCode()).as(result.output()).isZero();
         }
         System.out.printf("undo of %d of %d keys: %.1f s%n", DELETED, KEYS, (System.nanoTime() - begin) / 1e9);

@@ -18,6 +18,10 @@ enum Difference {
     CREATED,
     /** The earlier value has expired since, and it has no value now. */
     EXPIRED,
+    /** It differs, and its earlier or current value is a lock. */
+    LOCK,
+    /** It differs, and its earlier or current value has a TTL, so it may be a lock. */
+    TTL,
     UNCHANGED,
     /** It had no value, and has none now. */
     ABSENT;
@@ -39,9 +43,9 @@ enum Difference {
         }
         if (restorable.isEmpty()) {
             // The cluster still returns the earlier value if its clock is behind this one.
-            return !then.isEmpty() && isSame(then, found, current) ? UNCHANGED : CREATED;
+            return !then.isEmpty() && isSame(then, current) ? UNCHANGED : CREATED;
         }
-        return isSame(restorable, found, current) ? UNCHANGED : CHANGED;
+        return isSame(restorable, current) ? UNCHANGED : CHANGED;
     }
 
     static Instant timeOf(long version) {
@@ -55,13 +59,8 @@ enum Difference {
                 .toList();
     }
 
-    private static boolean isSame(List<Sibling> earlier, GetOutcome.Found found, Reading current) {
-        List<?> values = found.siblings().isEmpty()
-                ? List.of(found.value())
-                : found.siblings().stream()
-                        .filter(each -> !each.deleted())
-                        .map(GetOutcome.Sibling::value)
-                        .toList();
+    private static boolean isSame(List<Sibling> earlier, Reading current) {
+        List<?> values = KeyValue.allOf(current).stream().map(KeyValue::bytes).toList();
         return values.equals(earlier.stream().map(Sibling::getValue).toList())
                 && current.valueType() == ValueType.of(earlier.getFirst().getValueType())
                 && current.expiresAt().map(Instant::toEpochMilli).orElse(0L)

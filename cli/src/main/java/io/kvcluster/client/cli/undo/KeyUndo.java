@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * After an unknown outcome, it is repeated only if the key is unchanged.
  *
  * @param undone the differences to undo; empty for a preview
+ * @param includeTtl whether to undo keys with a TTL, except for locks
  */
-record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Difference> undone) {
+record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Difference> undone, boolean includeTtl) {
     private static final Duration MAX_RETRY = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 200;
 
@@ -42,9 +43,9 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
     }
 
     /** Returns the difference that was found, and undone if it is among {@link #undone}. Blocks. */
-    Difference run(ByteString key, List<Sibling> earlier) throws IOException, InterruptedException {
+    Comparison run(ByteString key, List<Sibling> earlier) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + MAX_RETRY.toNanos();
-        Difference attempted = null;
+        Comparison attempted = null;
         KeyState beforeUnknownWrite = null;
         while (true) {
             Reading current = client.read(key, options);
@@ -53,11 +54,12 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
                 failure = new Failure(reason, message, retryable);
             } else {
                 Instant now = Instant.now();
-                Difference difference = Difference.of(earlier, time, current, now);
+                Comparison comparison = Comparison.of(earlier, time, current, now, includeTtl);
+                Difference difference = comparison.difference();
                 if (!undone.contains(difference)) {
                     // An attempt with an unknown outcome may have been applied.
                     boolean equal = difference == Difference.UNCHANGED || difference == Difference.ABSENT;
-                    return attempted != null && equal ? attempted : difference;
+                    return attempted != null && equal ? attempted : comparison;
                 }
                 KeyState state = KeyState.of(current.outcome());
                 if (beforeUnknownWrite != null && !beforeUnknownWrite.equals(state)) {
@@ -65,10 +67,10 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
                             "key " + KeyText.abbreviated(key)
                                     + ": its undo has an unknown outcome, and was not repeated because the key has changed since. Check its value");
                 }
-                attempted = difference;
+                attempted = comparison;
                 failure = write(key, Difference.liveAt(now, earlier), current.outcome());
                 if (failure == null) {
-                    return difference;
+                    return comparison;
                 }
                 beforeUnknownWrite = failure.unknown() ? state : beforeUnknownWrite;
             }

@@ -18,7 +18,7 @@ final class Undo {
     private static final int IN_FLIGHT = 64;
     private static final int PAGE = 1_000;
 
-    private record Started(ByteString key, Future<Difference> difference) {}
+    private record Started(ByteString key, Future<Comparison> comparison) {}
 
     private final KeyUndo keyUndo;
     private final EarlierState earlier;
@@ -89,7 +89,7 @@ final class Undo {
     private void finishOldest() throws IOException, InterruptedException {
         Started oldest = started.remove();
         try {
-            report.add(oldest.key(), oldest.difference().get());
+            report.add(oldest.key(), oldest.comparison().get());
             finished.incrementAndGet();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException failure) {

@@ -39,6 +39,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Restore a key or a prefix from the backup archive into the running cluster.",
             "The command previews the changes, and asks before it applies them on a terminal. It restores deleted keys with their values, types and expiry times. Other keys change only with --overwrite or --delete-new.",
+            "It skips locks, and without --include-ttl all keys with a TTL.",
             "After an interruption, repeat the command. It needs spec.backup, and on a protected cluster the permission Admin.",
             "Example: kv undo --prefix user/ --time '10 minutes ago'"
         })
@@ -79,6 +80,12 @@ public final class UndoCommand implements Callable<Integer> {
 
     @Option(names = "--delete-new", description = "Also delete the keys that had no value at that time.")
     private boolean deleteNew;
+
+    @Option(
+            names = "--include-ttl",
+            description =
+                    "Also undo keys with a TTL, such as sessions. Check the preview for the locks of Redis clients, which can look the same. Recognized locks are still skipped.")
+    private boolean includeTtl;
 
     @Option(names = "--confirm", description = "Apply the changes without a preview.")
     private boolean confirm;
@@ -176,7 +183,7 @@ public final class UndoCommand implements Callable<Integer> {
         // The last value of a key can be from any time.
         Instant time = wantsLastValue() ? Instant.EPOCH : state.time();
         KeyUndo keyUndo = new KeyUndo(
-                client, connection.options(Levels.atLeastQuorum(client.ring())), time, apply ? selected : Set.of());
+                client, connection.options(Levels.atLeastQuorum(client.ring())), time, apply ? selected : Set.of(), includeTtl);
         Undo undo = new Undo(keyUndo, state.records(), report);
         try (ProgressLine _ = ProgressLine.start(output.err(), undo::progress)) {
             undo.run(state.key(), prefix);
@@ -245,6 +252,13 @@ public final class UndoCommand implements Callable<Integer> {
             if (!prefix) {
                 output.hint("To restore the keys that start with it, add --prefix.");
             }
+            return ExitCode.FAILED;
+        }
+        if (!prefix && (report.has(Difference.LOCK) || report.has(Difference.TTL))) {
+            output.error("'" + KeyText.abbreviated(state.key()) + "' was not changed, because "
+                    + (report.has(Difference.LOCK)
+                            ? "its value has the form of a lock. If it is not a lock, write the earlier value yourself"
+                            : "it has or had a TTL, and may be a lock. If it is not a lock, add --include-ttl"));
             return ExitCode.FAILED;
         }
         if (report.selectedKeys() == 0) {

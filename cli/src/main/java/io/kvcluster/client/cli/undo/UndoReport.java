@@ -23,7 +23,7 @@ final class UndoReport {
     private static final int EXAMPLES = 5;
 
     private static final List<Difference> SHOWN = List.of(
-            Difference.DELETED, Difference.CHANGED, Difference.CREATED, Difference.EXPIRED, Difference.UNCHANGED);
+            Difference.DELETED, Difference.CHANGED, Difference.CREATED, Difference.EXPIRED, Difference.TTL, Difference.LOCK, Difference.UNCHANGED);
 
     private final Output output;
     private final ListOutput list;
@@ -40,7 +40,8 @@ final class UndoReport {
         this.applied = applied;
     }
 
-    void add(ByteString key, Difference difference) throws IOException {
+    void add(ByteString key, Comparison comparison) throws IOException {
+        Difference difference = comparison.difference();
         counts.add(difference);
         if (difference == Difference.UNCHANGED || difference == Difference.ABSENT) {
             return;
@@ -85,9 +86,7 @@ final class UndoReport {
         }
         for (Difference difference : SHOWN) {
             if (counts.contains(difference)) {
-                output.out()
-                        .println(
-                                Units.count(counts.count(difference), difference.text() + " key") + action(difference));
+                output.out().println(keys(difference) + action(difference));
                 if (examples.containsKey(difference)) {
                     output.out().println(examples.get(difference));
                 }
@@ -99,6 +98,13 @@ final class UndoReport {
         output.out().flush();
     }
 
+    private String keys(Difference difference) {
+        int count = counts.count(difference);
+        return difference == Difference.TTL
+                ? Units.count(count, "key") + " with a TTL"
+                : Units.count(count, difference.text() + " key");
+    }
+
     private String action(Difference difference) {
         String verb = applied ? " " : " would be ";
         boolean undone = selected.contains(difference);
@@ -106,7 +112,8 @@ final class UndoReport {
             case DELETED -> verb + "restored";
             case CHANGED -> verb + (undone ? "overwritten" : "kept; --overwrite restores the earlier values");
             case CREATED -> verb + (undone ? "deleted" : "kept; --delete-new deletes such keys");
-            case EXPIRED -> verb + "skipped";
+            case EXPIRED, LOCK -> verb + "skipped";
+            case TTL -> verb + "skipped; add --include-ttl if no such key is a lock";
             case UNCHANGED, ABSENT -> "";
         };
     }
