@@ -396,6 +396,12 @@ class KubectlPluginTest {
         });
     }
 
+    @Test
+    void theFlagsOfUndoDoNotTakeTheNextArgument() throws Exception {
+        assertThat(run("undo", "--include-ttl", "shop").text()).contains("KEY is missing");
+        assertThat(run("undo", "--dry-run", "shop").text()).contains("KEY is missing");
+    }
+
     private record Run(int code, String text) {}
 
     private Run run(String... arguments) throws IOException, InterruptedException {

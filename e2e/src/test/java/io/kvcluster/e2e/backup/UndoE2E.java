@@ -191,7 +191,15 @@ final class UndoE2E {
             kv("undo", "--prefix", "user/", "--time", time.toString(), "--include-ttl", "--confirm");
         } else {
             Kubectl.ExitResult result = Kubectl.of(target)
-                    .kv("undo", cluster.name(), "--prefix", "user/", "--time", time.toString(), "--include-ttl", "--confirm");
+                    .kv(
+                            "undo",
+                            cluster.name(),
+                            "--prefix",
+                            "user/",
+                            "--time",
+                            time.toString(),
+                            "--include-ttl",
+                            "--confirm");
             assertThat(result.exitCode()).as(result.output()).isZero();
         }
         System.out.printf("undo of %d of %d keys: %.1f s%n", DELETED, KEYS, (System.nanoTime() - begin) / 1e9);

@@ -1,9 +1,11 @@
 package io.kvcluster.client.cli.undo;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.ValueType;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.cli.common.ListOutput;
 import io.kvcluster.client.cli.common.Output;
@@ -18,12 +20,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/** Counts the differences, and prints them. JSON and YAML list every key that differs; the text has the first few of each kind. */
+/** Counts the differences, and prints them with abbreviated values. JSON and YAML list every key that differs; the text has the first few of each kind. */
 final class UndoReport {
     private static final int EXAMPLES = 5;
 
     private static final List<Difference> SHOWN = List.of(
-            Difference.DELETED, Difference.CHANGED, Difference.CREATED, Difference.EXPIRED, Difference.TTL, Difference.LOCK, Difference.UNCHANGED);
+            Difference.DELETED,
+            Difference.CHANGED,
+            Difference.CREATED,
+            Difference.EXPIRED,
+            Difference.TTL,
+            Difference.LOCK,
+            Difference.UNCHANGED);
 
     private final Output output;
     private final ListOutput list;
@@ -46,14 +54,47 @@ final class UndoReport {
         if (difference == Difference.UNCHANGED || difference == Difference.ABSENT) {
             return;
         }
+        boolean undone = applied && selected.contains(difference);
         if (!output.isHumanReadable()) {
             ObjectNode item = Output.object();
             KeyText.write(item, key);
-            list.add(item.put("difference", difference.text()).put("undone", applied && selected.contains(difference)));
+            item.put("difference", difference.text()).put("undone", undone);
+            write(item.putArray("earlier"), comparison.earlier());
+            write(item.putArray("current"), comparison.current());
+            list.add(item);
         } else if (counts.count(difference) <= EXAMPLES + 1) {
             examples.computeIfAbsent(difference, _ -> new StringJoiner("\n  ", "  ", ""))
-                    .add(counts.count(difference) > EXAMPLES ? "..." : KeyText.abbreviated(key));
+                    .add(
+                            counts.count(difference) > EXAMPLES
+                                    ? "..."
+                                    : KeyText.abbreviated(key)
+                                            + lines("earlier", comparison.earlier())
+                                            + lines(undone ? "replaced" : "current", comparison.current()));
         }
+    }
+
+    private static void write(ArrayNode json, List<KeyValue> values) {
+        for (KeyValue value : values) {
+            ObjectNode item = json.addObject()
+                    .put("preview", KeyText.abbreviated(value.bytes()))
+                    .put("sizeBytes", value.bytes().size());
+            KeyText.writeType(item, value.type());
+            value.expiresAt().ifPresent(time -> item.put("expiresAt", time.toString()));
+        }
+    }
+
+    private static String lines(String label, List<KeyValue> values) {
+        StringBuilder lines = new StringBuilder();
+        for (KeyValue value : values) {
+            lines.append("\n    ").append(label);
+            if (value.type() != ValueType.STRING) {
+                lines.append(' ').append(value.type().text());
+            }
+            value.expiresAt()
+                    .ifPresent(time -> lines.append(" (until ").append(time).append(')'));
+            lines.append(": ").append(KeyText.abbreviated(value.bytes()));
+        }
+        return lines.toString();
     }
 
     boolean has(Difference difference) {
@@ -93,8 +134,7 @@ final class UndoReport {
             }
         }
         value.ifPresent(each -> output.out()
-                .println("The archived value was written at " + Difference.timeOf(each.getVersion()) + ": "
-                        + KeyText.abbreviated(each.getValue())));
+                .println("The archived value was written at " + Difference.timeOf(each.getVersion()) + "."));
         output.out().flush();
     }
 

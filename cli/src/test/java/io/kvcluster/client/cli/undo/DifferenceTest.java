@@ -48,8 +48,7 @@ class DifferenceTest {
 
     @Test
     void anEarlierValueThatTheClusterHasNotExpiredYetIsNotNew() {
-        Reading current =
-                new Reading(written("old", 50).outcome(), Optional.of(Instant.ofEpochMilli(200)), List.of());
+        Reading current = new Reading(written("old", 50).outcome(), Optional.of(Instant.ofEpochMilli(200)), List.of());
 
         assertThat(of(archived().setExpiresAtMillis(200), current)).isEqualTo(Difference.UNCHANGED);
     }
