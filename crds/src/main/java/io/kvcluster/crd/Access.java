@@ -85,12 +85,12 @@ public record Access(
         @Size(min = 1, max = 2) List<String> tokenSha256,
 
         @JsonPropertyDescription(
-                "The permissions. Read: get, list and watch. Write: put and delete; conditional writes also need Read. Script: Lua scripts on the Redis port. Replicate: the calls of a linked cluster. Admin: everything except Script.")
+                "The permissions. Read: get, list and watch. Write: put and delete; conditional writes also need Read. Script: Lua scripts on the Redis port. Undo: kv undo of the keys that the identity may also read and write. Replicate: the calls of a linked cluster. Admin: everything except Script.")
         @Required
-        @Size(min = 1, max = 5) List<Permission> allow,
+        @Size(min = 1, max = 6) List<Permission> allow,
 
         @JsonPropertyDescription(
-                "Restricts Read and Write to the keys with these prefixes, which are literal and have no wildcards. A rule with Read or Write needs either prefixes or allKeys. Not allowed with Admin or Replicate. Each has 1 to 128 bytes.")
+                "Restricts Read, Write and Undo to the keys with these prefixes, which are literal and have no wildcards. A rule with Read or Write needs either prefixes or allKeys. Not allowed with Admin or Replicate. Each has 1 to 128 bytes.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @Size(min = 1, max = Access.MAX_PREFIXES) @ValidationRule(
                 value = "self.all(prefix, prefix != '' && size(bytes(prefix)) <= " + Access.MAX_PREFIX_BYTES + ")",
@@ -139,7 +139,9 @@ public record Access(
         @JsonProperty("Replicate")
         REPLICATE,
         @JsonProperty("Admin")
-        ADMIN
+        ADMIN,
+        @JsonProperty("Undo")
+        UNDO
     }
 
     @SuppressWarnings("ConstantValue") // Lists may be absent from the JSON.

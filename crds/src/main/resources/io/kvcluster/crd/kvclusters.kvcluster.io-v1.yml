@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "31"
+    kvcluster.io/revision: "32"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -1230,18 +1230,21 @@ spec:
                         allow:
                           description: 'The permissions. Read: get, list and watch.
                             Write: put and delete; conditional writes also need Read.
-                            Script: Lua scripts on the Redis port. Replicate: the
-                            calls of a linked cluster. Admin: everything except Script.'
+                            Script: Lua scripts on the Redis port. Undo: kv undo of
+                            the keys that the identity may also read and write. Replicate:
+                            the calls of a linked cluster. Admin: everything except
+                            Script.'
                           items:
                             enum:
                             - Admin
                             - Read
                             - Replicate
                             - Script
+                            - Undo
                             - Write
                             maxLength: 16
                             type: string
-                          maxItems: 5
+                          maxItems: 6
                           minItems: 1
                           type: array
                         certificate:
@@ -1256,10 +1259,11 @@ spec:
                             type: string
                           type: array
                         prefixes:
-                          description: Restricts Read and Write to the keys with these
-                            prefixes, which are literal and have no wildcards. A rule
-                            with Read or Write needs either prefixes or allKeys. Not
-                            allowed with Admin or Replicate. Each has 1 to 128 bytes.
+                          description: Restricts Read, Write and Undo to the keys
+                            with these prefixes, which are literal and have no wildcards.
+                            A rule with Read or Write needs either prefixes or allKeys.
+                            Not allowed with Admin or Replicate. Each has 1 to 128
+                            bytes.
                           items:
                             maxLength: 128
                             type: string

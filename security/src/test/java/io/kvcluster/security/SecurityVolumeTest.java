@@ -71,6 +71,12 @@ class SecurityVolumeTest {
     }
 
     @Test
+    void aPermissionOfALaterReleaseIsIgnored() throws Exception {
+        assertThat(SecurityVolume.parse(edited("\"user\"", "\"allow\": [\"LATER\"], \"user\"")))
+                .isEqualTo(VOLUME);
+    }
+
+    @Test
     void requiredNeedsStrictPeerTls() {
         assertThatThrownBy(() -> SecurityVolume.parse(edited("STRICT", "CONNECT")))
                 .hasMessageContaining("needs STRICT");

@@ -128,8 +128,8 @@ final class SecuritySpecRules {
 
     private void permissions(String rule, Access access) {
         rules.require(
-                !access.allow().isEmpty() && access.allow().size() <= 5,
-                rule + "spec.security.access.allow must list 1 to 5 of Read, Write, Script, Replicate and Admin");
+                !access.allow().isEmpty() && access.allow().size() <= 6,
+                rule + "spec.security.access.allow must list 1 to 6 of Read, Write, Script, Undo, Replicate and Admin");
         List<String> prefixes = access.prefixes();
         rules.require(access.prefix() == null, rule + Access.MISSPELLED_PREFIXES);
         rules.require(prefixes.isEmpty() || !Boolean.TRUE.equals(access.allKeys()), rule + Access.TWO_SCOPES);
@@ -144,7 +144,11 @@ final class SecuritySpecRules {
                 rule + "spec.security.access.prefixes must have 1 to " + Access.MAX_PREFIX_BYTES + " bytes each");
         rules.require(
                 prefixes.isEmpty()
-                        || Set.of(Access.Permission.READ, Access.Permission.WRITE, Access.Permission.SCRIPT)
+                        || Set.of(
+                                        Access.Permission.READ,
+                                        Access.Permission.WRITE,
+                                        Access.Permission.SCRIPT,
+                                        Access.Permission.UNDO)
                                 .containsAll(access.allow()),
                 rule
                         + "spec.security.access.prefixes cannot be combined with Admin or Replicate, which apply to all keys");

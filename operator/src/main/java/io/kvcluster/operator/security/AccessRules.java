@@ -35,11 +35,11 @@ final class AccessRules {
         return Stream.concat(admin, rules).toList();
     }
 
-    /** Returns the identities that have a rule without prefixes. */
+    /** Returns the identities that have a rule without prefixes. Script and Undo alone give access to no key. */
     static List<String> withAllKeys(SecuritySettings settings) {
         return identities(settings.getAccessList().stream()
-                .filter(rule ->
-                        rule.getPrefixesCount() == 0 && !rule.getAllowList().equals(List.of(Permission.SCRIPT))));
+                .filter(rule -> rule.getPrefixesCount() == 0
+                        && !List.of(Permission.SCRIPT, Permission.UNDO).containsAll(rule.getAllowList())));
     }
 
     /** Returns the identities of the rules that are not published, because they name neither prefixes nor allKeys. */

@@ -175,6 +175,19 @@ class ClientAuthTest {
     }
 
     @Test
+    void undoIsPublishedWithOrWithoutPrefixesAndIsNoAccessToAllKeys() {
+        SecuritySimulator world = SecuritySimulator.settled(
+                "security: {clientAuth: Required, applicationSecret: false, access: ["
+                        + "{certificate: a, allow: [Read, Write, Undo], prefixes: [a/]}, {certificate: b, allow: [Undo]}]}");
+
+        assertThat(world.settings().getAccessList())
+                .filteredOn(rule -> rule.getAllowList().contains(Permission.UNDO))
+                .extracting(AccessRule::getCertificate)
+                .containsExactly("a", "b");
+        assertThat(world.result().state().accessToAllKeys()).containsExactly("user:admin");
+    }
+
+    @Test
     void aPausedClusterAppliesARevocationButKeepsItsMode() {
         SecuritySimulator world = SecuritySimulator.settled(REQUIRED);
         assertThat(world.spec("paused: true, " + REQUIRED).settle().result().secured())

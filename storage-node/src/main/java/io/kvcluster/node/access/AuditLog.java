@@ -65,7 +65,11 @@ public final class AuditLog {
     }
 
     public void adminCall(String identity, String address, String operation) {
-        record(new Event(null, true, identity, address, Need.ADMIN.permission, operation), MAX_DISTINCT_EVENTS);
+        adminCall(identity, address, Need.ADMIN, operation);
+    }
+
+    void adminCall(String identity, String address, Need need, String operation) {
+        record(new Event(null, true, identity, address, need.permission, operation), MAX_DISTINCT_EVENTS);
     }
 
     private void record(Event event, int maxDistinct) {

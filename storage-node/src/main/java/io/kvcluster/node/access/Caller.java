@@ -48,6 +48,9 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
     /** @param recordIfServed whether to record a rejection that Permissive does not enforce */
     abstract Outcome.@Nullable NotApplied authorize(Need need, byte[] prefix, String operation, boolean recordIfServed);
 
+    /** As {@link #authorize}, but also records a permitted call in the audit log. */
+    abstract Outcome.@Nullable NotApplied authorizeAudited(Need need, byte[] prefix, String operation);
+
     /** Whether {@link #authorize} would return null. */
     abstract boolean allows(Need need, byte[] prefix);
 
@@ -89,6 +92,11 @@ public abstract sealed class Caller permits CheckedCaller, Caller.Unchecked {
 
         @Override
         Outcome.@Nullable NotApplied authorize(Need need, byte[] prefix, String operation, boolean recordIfServed) {
+            return null;
+        }
+
+        @Override
+        Outcome.@Nullable NotApplied authorizeAudited(Need need, byte[] prefix, String operation) {
             return null;
         }
 

@@ -40,14 +40,17 @@ final class CheckedCaller extends Caller {
             // In Permissive mode the request proceeds, and the check of its key records it.
             case KEYS -> authorize(Need.RULE, NO_KEY, operation, false);
             case REPLICATE -> authorize(Need.REPLICATE, NO_KEY, operation, true);
-            case ADMIN -> {
-                Outcome.NotApplied denial = authorize(Need.ADMIN, NO_KEY, operation, true);
-                if (denial == null) {
-                    authenticator.audit.adminCall(identity(principal(authenticator.policy())), address, operation);
-                }
-                yield denial;
-            }
+            case ADMIN -> authorizeAudited(Need.ADMIN, NO_KEY, operation);
         };
+    }
+
+    @Override
+    Outcome.@Nullable NotApplied authorizeAudited(Need need, byte[] prefix, String operation) {
+        Outcome.NotApplied denial = authorize(need, prefix, operation, true);
+        if (denial == null) {
+            authenticator.audit.adminCall(identity(principal(authenticator.policy())), address, need, operation);
+        }
+        return denial;
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 record Grants(
         List<KeyRange> read,
         List<KeyRange> write,
+        List<KeyRange> undo,
         boolean replicate,
         boolean script,
         boolean admin,
@@ -25,15 +26,15 @@ record Grants(
     private static final CharMatcher PATTERN_SYNTAX = CharMatcher.anyOf("*?^$%[{");
     private static final List<KeyRange> ALL_KEYS = List.of(KeyRange.withPrefix(new byte[0]));
 
-    /** For the calls that another node relays: reads, and the start of a repair. */
-    static final Grants RELAY = new Grants(ALL_KEYS, List.of(), false, false, true, false);
+    /** For the calls that another node relays: reads, also of the archive, and the start of a repair. */
+    static final Grants RELAY = new Grants(ALL_KEYS, List.of(), ALL_KEYS, false, false, true, false);
 
     static Grants of(AccessRule rule) {
         List<Permission> allow = rule.getAllowList();
         // Must: Admin does not include it. Scripts run native code, so no rule allows them without naming them.
         boolean script = allow.contains(Permission.SCRIPT);
         if (allow.contains(Permission.ADMIN)) {
-            return new Grants(ALL_KEYS, ALL_KEYS, true, script, true, false);
+            return new Grants(ALL_KEYS, ALL_KEYS, ALL_KEYS, true, script, true, false);
         }
         List<KeyRange> ranges = rule.getPrefixesCount() == 0
                 ? ALL_KEYS
@@ -45,6 +46,7 @@ record Grants(
         return new Grants(
                 allow.contains(Permission.READ) ? ranges : List.of(),
                 allow.contains(Permission.WRITE) ? ranges : List.of(),
+                allow.contains(Permission.UNDO) ? ranges : List.of(),
                 allow.contains(Permission.REPLICATE),
                 script,
                 false,
@@ -55,18 +57,20 @@ record Grants(
         return new Grants(
                 Stream.concat(read.stream(), other.read.stream()).toList(),
                 Stream.concat(write.stream(), other.write.stream()).toList(),
+                Stream.concat(undo.stream(), other.undo.stream()).toList(),
                 replicate || other.replicate,
                 script || other.script,
                 admin || other.admin,
                 resemblesPattern || other.resemblesPattern);
     }
 
-    /** @param prefix for Read and Write, a key, or the prefix of all keys concerned */
+    /** @param prefix for Read, Write and Undo, a key, or the prefix of all keys concerned */
     boolean allow(Need need, byte[] prefix) {
         return switch (need) {
             case RULE -> true;
             case READ, READ_FOR_CONDITION, READ_ALL -> covers(read, prefix);
             case WRITE -> covers(write, prefix);
+            case UNDO -> admin || (covers(undo, prefix) && covers(read, prefix) && covers(write, prefix));
             case REPLICATE -> replicate;
             case SCRIPT -> script;
             case ADMIN -> admin;

@@ -74,6 +74,11 @@ public record KeyAccess(Caller caller) {
         return denial == null ? caller.authorize(Need.WRITE, prefix, "flush", true) : denial;
     }
 
+    /** Returns the error for the client, or null if the caller may read the archived values of the key or prefix. */
+    public Outcome.@Nullable NotApplied checkUndo(byte[] prefix, String operation) {
+        return caller.authorizeAudited(Need.UNDO, prefix, operation);
+    }
+
     /** Returns the error for the client, or null if the caller may use the keys in these ways. */
     public Outcome.@Nullable NotApplied check(Map<Key, Program.Use> uses) {
         for (Map.Entry<Key, Program.Use> use : uses.entrySet()) {

@@ -9,6 +9,7 @@ enum Need {
     WRITE("Write", "lacks the permission Write for this key"),
     REPLICATE("Replicate", "lacks the permission Replicate"),
     SCRIPT("Script", "lacks the permission Script"),
+    UNDO("Undo", "lacks one of the permissions Undo, Read and Write for this key or prefix, which an undo needs"),
     ADMIN("Admin", "lacks the permission Admin");
 
     final String permission;

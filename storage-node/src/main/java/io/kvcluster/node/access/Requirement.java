@@ -6,7 +6,7 @@ public enum Requirement {
     ANONYMOUS,
     /** An identity that has an access rule. */
     IDENTITY,
-    /** As {@link #IDENTITY}. In addition, {@link KeyAccess} checks Read or Write for each key. */
+    /** As {@link #IDENTITY}. In addition, {@link KeyAccess} checks Read, Write or Undo for each key. */
     KEYS,
     REPLICATE,
     ADMIN

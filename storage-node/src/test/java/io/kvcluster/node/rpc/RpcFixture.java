@@ -11,6 +11,7 @@ import io.kvcluster.node.seams.SystemClock;
 import io.kvcluster.node.seams.memory.MemoryBudget;
 import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.admin.NodeStatus;
+import io.kvcluster.proto.archive.ReadArchiveRequest;
 import io.kvcluster.proto.archive.ReadArchiveResponse;
 import io.kvcluster.proto.kv.GetMappingResponse;
 import io.kvcluster.proto.kv.MovingTo;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,7 @@ public final class RpcFixture implements AutoCloseable {
     public final MapHandler store = new MapHandler();
     public final ScriptedWatcher watcher = new ScriptedWatcher();
     public final ScriptedEndpoint replication = new ScriptedEndpoint();
+    public final List<ReadArchiveRequest> archiveReads = new CopyOnWriteArrayList<>();
     public volatile UnaryOperator<RingTable.Builder> ringEdit = table -> table;
     public volatile boolean hasRing = true;
     public volatile boolean moving;
@@ -99,7 +102,10 @@ public final class RpcFixture implements AutoCloseable {
                 eventLoops,
                 backend,
                 new FixedRepair(),
-                (_, done) -> done.accept(ReadArchiveResponse.getDefaultInstance()),
+                (request, done) -> {
+                    archiveReads.add(request);
+                    done.accept(ReadArchiveResponse.getDefaultInstance());
+                },
                 Optional.of(replication),
                 CLOCK,
                 limits,

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "Restore a key or a prefix from the backup archive into the running cluster.",
             "The command previews the changes, and asks before it applies them on a terminal. It restores deleted keys with their values, types and expiry times. Other keys change only with --overwrite or --delete-new.",
             "It skips locks, and without --include-ttl all keys with a TTL.",
-            "After an interruption, repeat the command. It needs spec.backup, and on a protected cluster the permission Admin.",
+            "After an interruption, repeat the command. It needs spec.backup, and on a protected cluster the permissions Undo, Read and Write for the keys, or Admin.",
             "Example: kv undo --prefix user/ --time '10 minutes ago'"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -183,7 +183,11 @@ public final class UndoCommand implements Callable<Integer> {
         // The last value of a key can be from any time.
         Instant time = wantsLastValue() ? Instant.EPOCH : state.time();
         KeyUndo keyUndo = new KeyUndo(
-                client, connection.options(Levels.atLeastQuorum(client.ring())), time, apply ? selected : Set.of(), includeTtl);
+                client,
+                connection.options(Levels.atLeastQuorum(client.ring())),
+                time,
+                apply ? selected : Set.of(),
+                includeTtl);
         Undo undo = new Undo(keyUndo, state.records(), report);
         try (ProgressLine _ = ProgressLine.start(output.err(), undo::progress)) {
             undo.run(state.key(), prefix);

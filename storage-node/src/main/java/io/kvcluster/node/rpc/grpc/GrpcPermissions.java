@@ -40,7 +40,7 @@ final class GrpcPermissions {
                     Requirement.IDENTITY),
             needs(ReplicationServiceGrpc.getHandshakeMethod(), Requirement.REPLICATE),
             needs(ReplicationServiceGrpc.getImportMethod(), Requirement.REPLICATE),
-            needs(ArchiveServiceGrpc.getReadArchiveMethod(), Requirement.ADMIN),
+            needs(ArchiveServiceGrpc.getReadArchiveMethod(), Requirement.KEYS),
             needs(RepairServiceGrpc.getStartRepairMethod(), Requirement.ADMIN));
 
     private GrpcPermissions() {}

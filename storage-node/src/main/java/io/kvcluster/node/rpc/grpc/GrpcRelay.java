@@ -2,6 +2,7 @@ package io.kvcluster.node.rpc.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
@@ -19,6 +20,7 @@ import io.kvcluster.node.rpc.Problem;
 import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.proto.archive.ArchiveServiceGrpc;
+import io.kvcluster.proto.archive.ReadArchiveRequest;
 import io.kvcluster.proto.kv.GetRequest;
 import io.kvcluster.proto.kv.KvServiceGrpc;
 import io.kvcluster.proto.kv.NodeView;
@@ -124,20 +126,13 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
     private static Outcome.@Nullable NotApplied authorize(RelayRequest request, Caller caller) {
         String method = request.getMethod();
         if (method.equals(KvServiceGrpc.getGetMethod().getFullMethodName())) {
-            try {
-                return new KeyAccess(caller)
-                        .checkGet(GetRequest.parseFrom(request.getRequest())
-                                .getKey()
-                                .toByteArray());
-            } catch (InvalidProtocolBufferException malformed) {
-                throw new InvalidRequest(
-                                Reason.INVALID_BODY,
-                                "request",
-                                "",
-                                "",
-                                "request is not a valid protobuf encoding of GetRequest")
-                        .toException();
-            }
+            return new KeyAccess(caller)
+                    .checkGet(parse(request, GetRequest.parser(), "GetRequest")
+                            .getKey()
+                            .toByteArray());
+        }
+        if (method.equals(ArchiveServiceGrpc.getReadArchiveMethod().getFullMethodName())) {
+            return GrpcArchive.authorize(parse(request, ReadArchiveRequest.parser(), "ReadArchiveRequest"), caller);
         }
         if (method.equals(KvServiceGrpc.getListKeysMethod().getFullMethodName())) {
             return new KeyAccess(caller).checkListPartition();
@@ -147,6 +142,20 @@ final class GrpcRelay extends RelayServiceGrpc.RelayServiceImplBase {
             throw new IllegalStateException("the keys of a relayed " + method + " must be checked");
         }
         return caller.check(requirement, method);
+    }
+
+    private static <T> T parse(RelayRequest request, Parser<T> parser, String type) {
+        try {
+            return parser.parseFrom(request.getRequest());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new InvalidRequest(
+                            Reason.INVALID_BODY,
+                            "request",
+                            "",
+                            "",
+                            "request is not a valid protobuf encoding of " + type)
+                    .toException();
+        }
     }
 
     private void startWaiting() {

@@ -67,6 +67,7 @@ class GrpcAccessMatrixTest {
         IDENTITY,
         READ_SHOP,
         WRITE_SHOP,
+        UNDO_SHOP,
         READ_ALL,
         REPLICATE,
         ADMIN
@@ -111,7 +112,7 @@ class GrpcAccessMatrixTest {
             method("kvcluster.v1.RepairService/StartRepair", Right.ADMIN, RepairRequest.getDefaultInstance()),
             method(
                     "kvcluster.v1.ArchiveService/ReadArchive",
-                    Right.ADMIN,
+                    Right.UNDO_SHOP,
                     ReadArchiveRequest.newBuilder().setKey(KEY).build()),
             method("kvcluster.v1.ReplicationService/Handshake", Right.REPLICATE, HandshakeRequest.getDefaultInstance()),
             method("kvcluster.v1.ReplicationService/Import", Right.REPLICATE, ImportRequest.getDefaultInstance()),
@@ -173,7 +174,7 @@ class GrpcAccessMatrixTest {
                     List.of(
                             new Case(Right.READ_SHOP, relay("KvService/Get", GET)),
                             new Case(
-                                    Right.ADMIN,
+                                    Right.UNDO_SHOP,
                                     relay(
                                             "ArchiveService/ReadArchive",
                                             ReadArchiveRequest.newBuilder()
@@ -231,6 +232,21 @@ class GrpcAccessMatrixTest {
         known("reader", ProtectedServer.withToken(tls, user("reader", shop(Permission.READ))), Right.READ_SHOP);
         known("writer", ProtectedServer.withToken(tls, user("writer", shop(Permission.WRITE))), Right.WRITE_SHOP);
         known(
+                "undoer",
+                ProtectedServer.withToken(
+                        tls, user("undoer", shop(Permission.READ, Permission.WRITE, Permission.UNDO))),
+                Right.READ_SHOP,
+                Right.WRITE_SHOP,
+                Right.UNDO_SHOP);
+        known(
+                "undoer without Write",
+                ProtectedServer.withToken(tls, user("no-write", shop(Permission.READ, Permission.UNDO))),
+                Right.READ_SHOP);
+        known(
+                "undoer without Read",
+                ProtectedServer.withToken(tls, user("no-read", shop(Permission.WRITE, Permission.UNDO))),
+                Right.WRITE_SHOP);
+        known(
                 "exporter",
                 ProtectedServer.withToken(
                         tls, user("exporter", shop(Permission.READ).clearPrefixes())),
@@ -248,6 +264,7 @@ class GrpcAccessMatrixTest {
                 server.tls(TestVolumes.issue(ProtectedServer.CA, "any", TlsNames.NODE)),
                 Right.READ_SHOP,
                 Right.READ_ALL,
+                Right.UNDO_SHOP,
                 Right.ADMIN);
         known("admin", ProtectedServer.withToken(tls, admin), Right.values());
     }

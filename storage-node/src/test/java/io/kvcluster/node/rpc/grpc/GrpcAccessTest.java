@@ -12,6 +12,8 @@ import io.kvcluster.node.access.TestIssuer;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.rpc.RpcFixture;
 import io.kvcluster.node.security.TestVolumes;
+import io.kvcluster.proto.archive.ArchiveServiceGrpc;
+import io.kvcluster.proto.archive.ReadArchiveRequest;
 import io.kvcluster.proto.kv.BatchDelete;
 import io.kvcluster.proto.kv.BatchGet;
 import io.kvcluster.proto.kv.BatchOperation;
@@ -89,6 +91,48 @@ class GrpcAccessTest {
     @AfterEach
     void stop() throws Exception {
         server.close();
+    }
+
+    @Test
+    void undoIsLimitedByItsOwnRuleAndByReadAndWrite() throws Exception {
+        var method = ArchiveServiceGrpc.getReadArchiveMethod();
+        var archive = ArchiveServiceGrpc.newBlockingStub(shop);
+        AccessRule.Builder undo = AccessRule.newBuilder().setUser("shop").addAllow(Permission.UNDO);
+        assertForbidden(method, archived("shop/", 0), "Undo");
+
+        adopt(USER, undo.build());
+        archive.readArchive(archived("shop/", 0));
+        assertForbidden(method, archived("shop", 0), "Undo");
+        assertForbidden(method, archived("", 0), "Undo");
+
+        adopt(USER, undo.addPrefixes("shop/carts/").build());
+        archive.readArchive(archived("shop/carts/", 0));
+        assertForbidden(method, archived("shop/", 1), "Undo");
+        assertThat(server.node.archiveReads).hasSize(2);
+    }
+
+    @Test
+    void aPageOfTheArchiveContinuesOnlyAReadOfTheSameKeys() {
+        adopt(USER.toBuilder().addAllow(Permission.UNDO).build());
+        var archive = ArchiveServiceGrpc.newBlockingStub(shop);
+
+        archive.readArchive(archived("shop/", 0));
+        archive.readArchive(archived("shop/", 1));
+        archive.readArchive(archived("shop/carts/", 2));
+
+        List<Long> ids = server.node.archiveReads.stream()
+                .map(ReadArchiveRequest::getReadId)
+                .toList();
+        assertThat(ids.getFirst()).isEqualTo(ids.get(1)).isNotEqualTo(ids.get(2));
+    }
+
+    private static ReadArchiveRequest archived(String prefix, int page) {
+        return ReadArchiveRequest.newBuilder()
+                .setReadId(7)
+                .setPage(page)
+                .setKey(bytes(prefix))
+                .setPrefix(true)
+                .build();
     }
 
     @Test
