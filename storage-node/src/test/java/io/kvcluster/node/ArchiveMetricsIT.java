@@ -33,6 +33,7 @@ class ArchiveMetricsIT {
                     .until(() -> metric("kvstore_ready") == 1
                             && metric("kvstore_archive_errors_total{reason=\"unreachable\"}") > 0
                             && metric("kvstore_archive_lag_seconds") > 0);
+            assertThat(nodes.status(0).getArchive().getLagMillis()).isPositive();
             assertThat(metric("kvstore_archive_rpo_seconds")).isEqualTo(3);
             assertThat(metric("kvstore_archive_uploaded_bytes_total")).isZero();
 

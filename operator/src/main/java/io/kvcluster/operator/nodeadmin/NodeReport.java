@@ -283,9 +283,9 @@ public record NodeReport(
                 possibleLoss);
     }
 
-    /** The message of a problem can name a different object after each attempt. */
+    /** The message of a problem can name a different object after each attempt, and the lag changes with every report. */
     private static ArchiveStatus withoutDetails(ArchiveStatus status) {
-        ArchiveStatus.Builder stable = status.toBuilder();
+        ArchiveStatus.Builder stable = status.toBuilder().clearLagMillis();
         if (status.hasProblem()) {
             stable.getProblemBuilder().clearMessage();
         }

@@ -154,6 +154,15 @@ class GrpcNodeAdminTest {
     }
 
     @Test
+    void theArchiveLagDoesNotTriggerAReconciliation() {
+        NodeStatus.Builder status =
+                report(1).setArchive(ArchiveStatus.newBuilder().setLagMillis(1));
+        NodeReport before = AdminMessages.report(status.build(), false);
+        status.getArchiveBuilder().setLagMillis(2);
+        assertThat(AdminMessages.report(status.build(), false).withoutLoad()).isEqualTo(before.withoutLoad());
+    }
+
+    @Test
     void convertsMoveStatus() {
         node.sendStatus(report(7)
                 .setIncarnation(3)

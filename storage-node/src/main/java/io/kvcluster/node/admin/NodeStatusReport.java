@@ -1,5 +1,6 @@
 package io.kvcluster.node.admin;
 
+import io.kvcluster.node.backup.Archiver;
 import io.kvcluster.node.backup.Backups;
 import io.kvcluster.node.link.Links;
 import io.kvcluster.node.membership.Members;
@@ -103,7 +104,11 @@ public final class NodeStatusReport implements Supplier<NodeStatus> {
         components
                 .backups()
                 .archiver()
-                .flatMap(archiver -> archiver.report().status())
+                .map(Archiver::report)
+                .flatMap(report -> report.status()
+                        .map(archive -> archive.toBuilder()
+                                .setLagMillis(report.lag().toMillis())
+                                .build()))
                 .ifPresent(status::setArchive);
         components.backups().restoreStatus().ifPresent(status::setRestore);
         components.links().status().ifPresent(status::setLink);
