@@ -14,6 +14,18 @@ public record BackupStatus(
                 "Earliest time to which the cluster can be restored, apart from named backups. Updated when retention runs.")
         @Nullable String earliestRecoveryTime,
 
+        @JsonPropertyDescription(
+                "Newest time that is known to be archived and restorable. Updated once a minute, and when archiving stalls or stops.")
+        @Nullable String latestRecoveryTime,
+
+        @JsonPropertyDescription(
+                "Parts of the recovery window in which a restore or an undo may refuse a time, oldest first. At most 32.")
+        @Nullable List<RecoveryGap> gaps,
+
+        @JsonPropertyDescription(
+                "The cluster ID, recovery epoch and hash of the archive location to which the recovery window applies.")
+        @Nullable String history,
+
         @JsonPropertyDescription("Name of the newest completed KvBackup.") @Nullable String lastBackup,
 
         @JsonPropertyDescription("Recovery point of the newest completed KvBackup.") @Nullable String lastBackupTime,
@@ -35,11 +47,30 @@ public record BackupStatus(
         @JsonPropertyDescription(
                 "Progress of a retention run that takes more than 1,000 requests, or that waits for the archive.")
         @Nullable String retentionProgress) {
-    public static final BackupStatus EMPTY = new BackupStatus(null, null, null, null, null, null, null, null);
+    public static final BackupStatus EMPTY =
+            new BackupStatus(null, null, null, null, null, null, null, null, null, null, null);
+
+    public BackupStatus withWindow(@Nullable String latest, List<RecoveryGap> newGaps, @Nullable String newHistory) {
+        return new BackupStatus(
+                earliestRecoveryTime,
+                latest,
+                newGaps.isEmpty() ? null : newGaps,
+                newHistory,
+                lastBackup,
+                lastBackupTime,
+                lastRetentionTime,
+                retentionRequest,
+                nextScheduleTime,
+                earlierData,
+                retentionProgress);
+    }
 
     public BackupStatus withLastBackup(@Nullable String name, @Nullable String time) {
         return new BackupStatus(
                 earliestRecoveryTime,
+                latestRecoveryTime,
+                gaps,
+                history,
                 name,
                 time,
                 lastRetentionTime,
@@ -49,14 +80,27 @@ public record BackupStatus(
                 retentionProgress);
     }
 
-    public BackupStatus withRetention(@Nullable String earliest, String time, @Nullable String request) {
+    public BackupStatus withRetention(@Nullable String earliest, @Nullable String time, @Nullable String request) {
         return new BackupStatus(
-                earliest, lastBackup, lastBackupTime, time, request, nextScheduleTime, earlierData, retentionProgress);
+                earliest,
+                latestRecoveryTime,
+                gaps,
+                history,
+                lastBackup,
+                lastBackupTime,
+                time,
+                request,
+                nextScheduleTime,
+                earlierData,
+                retentionProgress);
     }
 
     public BackupStatus withNextSchedule(@Nullable String time) {
         return new BackupStatus(
                 earliestRecoveryTime,
+                latestRecoveryTime,
+                gaps,
+                history,
                 lastBackup,
                 lastBackupTime,
                 lastRetentionTime,
@@ -69,6 +113,9 @@ public record BackupStatus(
     public BackupStatus withEarlierData(List<String> data) {
         return new BackupStatus(
                 earliestRecoveryTime,
+                latestRecoveryTime,
+                gaps,
+                history,
                 lastBackup,
                 lastBackupTime,
                 lastRetentionTime,
@@ -81,6 +128,9 @@ public record BackupStatus(
     public BackupStatus withRetentionProgress(@Nullable String progress) {
         return new BackupStatus(
                 earliestRecoveryTime,
+                latestRecoveryTime,
+                gaps,
+                history,
                 lastBackup,
                 lastBackupTime,
                 lastRetentionTime,

@@ -1940,6 +1940,30 @@ spec:
                     description: Earliest time to which the cluster can be restored,
                       apart from named backups. Updated when retention runs.
                     type: string
+                  gaps:
+                    description: Parts of the recovery window in which a restore or
+                      an undo may refuse a time, oldest first. At most 32.
+                    items:
+                      properties:
+                        from:
+                          description: Last restorable time before the gap. Omitted
+                            while the start of the window is unknown.
+                          type: string
+                        reason:
+                          description: Interrupted if archiving stalled or stopped,
+                            or Unobserved if the operator has no reports for that
+                            time.
+                          type: string
+                        to:
+                          description: First time after the gap that is known to be
+                            restorable.
+                          type: string
+                      type: object
+                    type: array
+                  history:
+                    description: The cluster ID, recovery epoch and hash of the archive
+                      location to which the recovery window applies.
+                    type: string
                   lastBackup:
                     description: Name of the newest completed KvBackup.
                     type: string
@@ -1948,6 +1972,10 @@ spec:
                     type: string
                   lastRetentionTime:
                     description: Time when retention last ran.
+                    type: string
+                  latestRecoveryTime:
+                    description: Newest time that is known to be archived and restorable.
+                      Updated once a minute, and when archiving stalls or stops.
                     type: string
                   nextScheduleTime:
                     description: Time of the next scheduled backup. It is in the past

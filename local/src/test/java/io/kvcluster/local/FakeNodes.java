@@ -173,6 +173,7 @@ final class FakeNodes implements AutoCloseable {
                 status.setPhase(Phase.SERVING)
                         .setClusterId(using.getClusterId())
                         .setArchive(ArchiveStatus.newBuilder()
+                                .setLagMillis(0)
                                 .addAllCurrent(IntStream.range(0, using.getPartitionsCount())
                                         .boxed()
                                         .toList()))

@@ -14,6 +14,8 @@ import io.kvcluster.crd.KvBackup;
 import io.kvcluster.crd.KvBackupSpec;
 import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.KvCluster;
+import io.kvcluster.crd.MemberStatus;
+import io.kvcluster.crd.RecoveryGap;
 import io.kvcluster.kubeapi.TestApi;
 import io.kvcluster.kubeapi.error.ApiError;
 import io.kvcluster.kubeapi.http.ApiServer;
@@ -76,6 +78,42 @@ class KvBackupTest {
                 create(client, "short", "demo", "1s");
                 create(client, "then", "demo", null);
                 soon().until(() -> backup(client, "short").get() == null);
+            }
+        }
+    }
+
+    @Test
+    @Tag("lengthy")
+    void theRecoveryWindowOutlivesTheNodesAndTheOperatorButNotItsArchive() throws Exception {
+        try (FakeFleet fleet = new FakeFleet(folder, 1);
+                KubernetesClient client = fleet.client()) {
+            String running;
+            try (Operator _ = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
+                createCluster(client, "0 3 1 1 *");
+                soon().until(() -> fleet.inPhase("Ready") == 1);
+                soon().until(() -> summary(client).latestRecoveryTime() != null);
+                running = summary(client).latestRecoveryTime();
+                cluster(client).get().getStatus().members().forEach(member -> fleet.nodes.kill(member.name()));
+                soon().until(() ->
+                        cluster(client).get().getStatus().members().stream().noneMatch(MemberStatus::live));
+            }
+            BackupStatus stopped = summary(client);
+            assertThat(stopped.latestRecoveryTime()).isGreaterThanOrEqualTo(running);
+            assertThat(stopped.gaps()).extracting(RecoveryGap::reason).containsExactly(RecoveryGap.UNOBSERVED);
+
+            try (Operator operator = Operator.start(OperatorConfig.inProcess("node:1"), client)) {
+                cluster(client).patch(PatchContext.of(PatchType.JSON_MERGE), """
+                        {"spec": {"backup": {"schedule": null}}}""");
+                soon().until(() -> summary(client).nextScheduleTime() == null);
+                assertThat(summary(client)).isEqualTo(stopped.withNextSchedule(null));
+                soon().untilAsserted(() ->
+                        assertThat(get(operator, "/metrics")).contains("kvcluster_latest_recovery_timestamp_seconds{"));
+
+                cluster(client).patch(PatchContext.of(PatchType.JSON_MERGE), """
+                        {"spec": {"backup": {"s3": {"prefix": "other"}}}}""");
+                soon().until(() -> summary(client).latestRecoveryTime() == null);
+                assertThat(summary(client).earliestRecoveryTime()).isNull();
+                assertThat(summary(client).gaps()).isNull();
             }
         }
     }

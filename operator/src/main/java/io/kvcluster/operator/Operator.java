@@ -125,6 +125,7 @@ public final class Operator implements AutoCloseable {
                             lastPasses,
                             nodes::states,
                             backups::backups,
+                            backups::latestRecoveryTime,
                             () -> role(started.getAsBoolean(), informers, leadership),
                             clock),
                     registry);

@@ -1,9 +1,9 @@
 package io.kvcluster.operator.backup;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvcluster.crd.Backup;
 import io.kvcluster.crd.BackupStatus;
 import io.kvcluster.crd.KvBackup;
-import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.definition.CrdInstaller;
 import io.kvcluster.operator.nodeadmin.NodeAdmin;
 import io.kvcluster.operator.observation.LatestReconciliations;
@@ -12,6 +12,7 @@ import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -88,20 +89,34 @@ public final class BackupController implements AutoCloseable {
         listener = changed;
     }
 
-    /** Returns the cluster's part of the status. Until the controller has reconciled it, that is the stored status. */
+    /**
+     * Returns the cluster's part of the status. Until the controller has reconciled it, that is the stored status. Call
+     * with every observation, because the recovery window is derived from them.
+     */
     public BackupReport report(Observation observation) {
-        if (observation.spec().backup() == null) {
+        Backup spec = observation.spec().backup();
+        if (spec == null) {
             return new BackupReport(null, List.of());
         }
-        Worker worker = workers.get(observation.key());
-        BackupReport report =
-                worker != null && worker.identity.equals(identity(Optional.of(observation))) ? worker.report : null;
-        if (report != null && report.status() != null) {
-            // Server-side apply can turn an object without fields into null, which the schema rejects.
-            return BackupStatus.EMPTY.equals(report.status()) ? new BackupReport(null, report.warnings()) : report;
-        }
-        KvClusterStatus stored = observation.cluster().getStatus();
-        return new BackupReport(stored == null ? null : stored.backup(), List.of());
+        Optional<Worker> worker = worker(observation);
+        Optional<BackupReport> report = worker.map(found -> found.report);
+        BackupStatus partial = report.map(BackupReport::status).orElseGet(() -> History.storedStatus(observation));
+        BackupStatus status = worker.map(found -> found.window.update(observation, spec, partial))
+                .orElse(partial);
+        // Server-side apply can turn an object without fields into null, which the schema rejects.
+        return new BackupReport(
+                BackupStatus.EMPTY.equals(status) ? null : status,
+                report.map(BackupReport::warnings).orElse(List.of()));
+    }
+
+    /** Returns the end of a cluster's recovery window, which the status follows only once a minute. */
+    public Optional<Instant> latestRecoveryTime(Observation observation) {
+        return worker(observation).flatMap(worker -> worker.window.end());
+    }
+
+    private Optional<Worker> worker(Observation observation) {
+        return Optional.ofNullable(workers.get(observation.key()))
+                .filter(worker -> worker.identity.equals(identity(Optional.of(observation))));
     }
 
     /** Returns the cached KvBackups of a cluster, newest first. The caller must not modify them. */
@@ -161,16 +176,20 @@ public final class BackupController implements AutoCloseable {
         if (before != null && before.busy.get()) {
             return;
         }
-        String identity = identity(latest.flatMap(Reconciliation::observation));
-        Worker worker = before != null && before.identity.equals(identity) ? before : new Worker(key, identity);
+        Optional<Observation> observation = latest.flatMap(Reconciliation::observation);
+        Worker worker =
+                before != null && before.identity.equals(identity(observation)) ? before : new Worker(key, observation);
         workers.put(key, worker);
         worker.busy.set(true);
         threads.execute(() -> worker.reconcile(latest, listing));
     }
 
-    /** A worker's state applies to one KvCluster object. It is discarded when the object is recreated. */
+    /** A worker's state applies to one KvCluster object and one {@link History}. It is discarded when either changes. */
     private static String identity(Optional<Observation> observation) {
-        return observation.map(seen -> seen.cluster().getMetadata().getUid()).orElse("");
+        return observation
+                .map(seen -> seen.cluster().getMetadata().getUid() + " "
+                        + History.of(seen).orElse(""))
+                .orElse("");
     }
 
     private void logFailure(String cluster, RuntimeException e) {
@@ -193,12 +212,15 @@ public final class BackupController implements AutoCloseable {
         private final ClusterKey key;
         private final String identity;
         private final ClusterBackups cluster;
+        private final RecoveryWindow window;
         private final AtomicBoolean busy = new AtomicBoolean();
         private volatile @Nullable BackupReport report;
 
-        Worker(ClusterKey key, String identity) {
+        Worker(ClusterKey key, Optional<Observation> observation) {
             this.key = key;
-            this.identity = identity;
+            this.identity = identity(observation);
+            this.window =
+                    new RecoveryWindow(observation.map(History::storedStatus).orElse(BackupStatus.EMPTY));
             this.cluster = new ClusterBackups(key, new Effects(key, store, nodes, holdsLease));
         }
 
@@ -206,6 +228,7 @@ public final class BackupController implements AutoCloseable {
             try {
                 BackupReport next = cluster.reconcile(latest, listing, clock.instant());
                 metrics.update(key, listing.of(key), next.status());
+                metrics.updateWindow(key, next.status() == null ? BackupStatus.EMPTY : window.published());
                 if (!next.equals(report)) {
                     report = next;
                     listener.accept(key);

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The metrics of KvBackups. Thread-safe. */
+/** The metrics of KvBackups and of the recovery window. Thread-safe. */
 final class BackupMetrics {
     private final Gauge lastBackup;
     private final Gauge lastFailed;
     private final Gauge byState;
+    private final Gauge latestRecovery;
+    private final Gauge gaps;
 
     BackupMetrics(PrometheusRegistry registry) {
         lastBackup = Gauge.builder()
@@ -32,17 +34,21 @@ final class BackupMetrics {
                 .help("Number of KvBackups, by state.")
                 .labelNames("namespace", "cluster", "state")
                 .register(registry);
+        latestRecovery = Gauge.builder()
+                .name("kvcluster_latest_recovery_timestamp_seconds")
+                .help("End of the recovery window, in seconds since the epoch.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
+        gaps = Gauge.builder()
+                .name("kvcluster_recovery_gaps")
+                .help("Number of gaps in the recovery window.")
+                .labelNames("namespace", "cluster")
+                .register(registry);
     }
 
     /** @param backups oldest first */
     void update(ClusterKey cluster, List<Request> backups, @Nullable BackupStatus status) {
-        String time = status == null ? null : status.lastBackupTime();
-        if (time == null) {
-            lastBackup.remove(cluster.namespace(), cluster.name());
-        } else {
-            lastBackup.labelValues(cluster.namespace(), cluster.name()).set((double)
-                    Instant.parse(time).getEpochSecond());
-        }
+        setTime(lastBackup, cluster, status == null ? null : status.lastBackupTime());
         Optional<BackupState> newest = backups.reversed().stream()
                 .map(Request::state)
                 .filter(BackupState::isFinished)
@@ -58,7 +64,24 @@ final class BackupMetrics {
         }
     }
 
+    void updateWindow(ClusterKey cluster, BackupStatus status) {
+        setTime(latestRecovery, cluster, status.latestRecoveryTime());
+        gaps.labelValues(cluster.namespace(), cluster.name())
+                .set(RecoveryWindow.gapsOf(status).size());
+    }
+
+    private static void setTime(Gauge gauge, ClusterKey cluster, @Nullable String time) {
+        if (time == null) {
+            gauge.remove(cluster.namespace(), cluster.name());
+        } else {
+            gauge.labelValues(cluster.namespace(), cluster.name())
+                    .set((double) Instant.parse(time).getEpochSecond());
+        }
+    }
+
     void forget(ClusterKey cluster) {
+        latestRecovery.remove(cluster.namespace(), cluster.name());
+        gaps.remove(cluster.namespace(), cluster.name());
         lastBackup.remove(cluster.namespace(), cluster.name());
         lastFailed.remove(cluster.namespace(), cluster.name());
         for (BackupState state : BackupState.values()) {

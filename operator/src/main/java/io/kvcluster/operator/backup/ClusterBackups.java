@@ -3,7 +3,6 @@ package io.kvcluster.operator.backup;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvcluster.crd.Backup;
 import io.kvcluster.crd.BackupStatus;
-import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.operator.observation.Archives;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.observation.Observation;
@@ -64,7 +63,7 @@ final class ClusterBackups {
             status = null;
             return new BackupReport(null, List.of());
         }
-        BackupStatus next = status == null ? stored(observation) : status;
+        BackupStatus next = status == null ? History.storedStatus(observation) : status;
         Optional<Instant> announced =
                 Optional.ofNullable(next.nextScheduleTime()).map(Instant::parse);
         next = next.withNextSchedule(
@@ -98,11 +97,6 @@ final class ClusterBackups {
                                 .toList())
                         .max(Comparator.comparingInt(List::size))
                         .orElse(List.of());
-    }
-
-    private static BackupStatus stored(Observation observation) {
-        KvClusterStatus stored = observation.cluster().getStatus();
-        return stored == null || stored.backup() == null ? BackupStatus.EMPTY : stored.backup();
     }
 
     /** A cluster without a reconciliation may exist, as just after the operator has started. */

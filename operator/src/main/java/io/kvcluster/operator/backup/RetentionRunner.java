@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -82,8 +81,7 @@ final class RetentionRunner {
                 && chainMillis
                         > checkedUntilMillis.orElse(
                                 Instant.parse(last).plusSeconds(1).toEpochMilli());
-        BackupStatus status =
-                newChain ? before.withRetention(null, Objects.requireNonNull(last), before.retentionRequest()) : before;
+        BackupStatus status = newChain ? before.withRetention(null, last, before.retentionRequest()) : before;
         Map<String, String> annotations = observation.cluster().getMetadata().getAnnotations();
         String annotation = annotations == null ? null : annotations.get(Labels.APPLY_RETENTION);
         boolean mayDelete = !observation.spec().paused() && !cached.mayHaveRunningBackup(cluster);

@@ -19,6 +19,7 @@ import io.kvcluster.ring.RingJson;
 import io.kvcluster.ring.change.MovePlan;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -46,22 +47,26 @@ public final class ClusterViews {
     private final LatestReconciliations lastPasses;
     private final Function<ClusterKey, Map<String, WatchState>> states;
     private final Function<ClusterKey, List<KvBackup>> backups;
+    private final Function<Observation, Optional<Instant>> recoveryPoints;
     private final Supplier<OperatorRole> role;
     private final InstantSource clock;
 
     /**
      * @param states returns the live node states of a cluster, by pod UID
      * @param backups returns the KvBackups of a cluster, newest first
+     * @param recoveryPoints returns the end of a cluster's recovery window
      */
     public ClusterViews(
             LatestReconciliations lastPasses,
             Function<ClusterKey, Map<String, WatchState>> states,
             Function<ClusterKey, List<KvBackup>> backups,
+            Function<Observation, Optional<Instant>> recoveryPoints,
             Supplier<OperatorRole> role,
             InstantSource clock) {
         this.lastPasses = lastPasses;
         this.states = states;
         this.backups = backups;
+        this.recoveryPoints = recoveryPoints;
         this.role = role;
         this.clock = clock;
     }
@@ -133,7 +138,8 @@ public final class ClusterViews {
 
     ConsoleResponse traffic(Optional<ClusterKey> name, TrafficMonitor monitor) {
         ObservedCluster found = find(name, "/traffic");
-        return ConsoleResponse.json(monitor.traffic(found.key(), found.seen()));
+        return ConsoleResponse.json(monitor.traffic(
+                found.key(), found.seen(), found.lastPass().observation().flatMap(recoveryPoints)));
     }
 
     /** Returns a monitor of these clusters that has not been started. */

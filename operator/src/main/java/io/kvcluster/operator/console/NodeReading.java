@@ -1,6 +1,5 @@
 package io.kvcluster.operator.console;
 
-import java.time.Duration;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -10,9 +9,8 @@ import java.util.TreeMap;
  *
  * @param startedSeconds the start time of the process, which tells a restarted node from its predecessor
  * @param counts the totals since that time
- * @param archiveLag the age of the newest recovery point of the node's most delayed partition; empty without backups
  */
-record NodeReading(double startedSeconds, Counts counts, Optional<Duration> archiveLag) {
+record NodeReading(double startedSeconds, Counts counts) {
     /** @throws IllegalArgumentException if the text is not the metrics page of a storage node */
     static NodeReading parse(String page) {
         Parser parser = new Parser();
@@ -34,8 +32,6 @@ record NodeReading(double startedSeconds, Counts counts, Optional<Duration> arch
         private long overloaded;
         private long denied;
         private double startedSeconds;
-        private double lagSeconds;
-        private double rpoSeconds;
 
         void add(String line) {
             int space = line.lastIndexOf(' ');
@@ -52,8 +48,6 @@ record NodeReading(double startedSeconds, Counts counts, Optional<Duration> arch
                 case "kvstore_auth_rejections_total" ->
                     denied += label(line, "enforced").equals("true") ? (long) value(line) : 0;
                 case "process_start_time_seconds" -> startedSeconds = value(line);
-                case "kvstore_archive_lag_seconds" -> lagSeconds = value(line);
-                case "kvstore_archive_rpo_seconds" -> rpoSeconds = value(line);
                 default -> {}
             }
         }
@@ -88,10 +82,7 @@ record NodeReading(double startedSeconds, Counts counts, Optional<Duration> arch
             if (durations.isEmpty()) {
                 throw new IllegalArgumentException("the page has no request metrics");
             }
-            return new NodeReading(
-                    startedSeconds,
-                    new Counts(reads, writes, failed, overloaded, denied, durations),
-                    rpoSeconds > 0 ? Optional.of(Duration.ofMillis((long) (lagSeconds * 1000))) : Optional.empty());
+            return new NodeReading(startedSeconds, new Counts(reads, writes, failed, overloaded, denied, durations));
         }
     }
 }

@@ -72,9 +72,9 @@ final class TrafficMonitor implements AutoCloseable {
     }
 
     /** Returns the samples so far, and keeps the cluster sampled. */
-    Responses.Traffic traffic(ClusterKey key, Responses.Seen seen) {
+    Responses.Traffic traffic(ClusterKey key, Responses.Seen seen, Optional<Instant> recoveryPoint) {
         Instant now = clock.instant();
-        return watched.computeIfAbsent(key, _ -> new Watched(now)).response(seen, now);
+        return watched.computeIfAbsent(key, _ -> new Watched(now)).response(seen, now, recoveryPoint);
     }
 
     /** Reads the nodes of all watched clusters in parallel, and waits for the results. */
@@ -126,7 +126,6 @@ final class TrafficMonitor implements AutoCloseable {
         private Instant askedAt;
         private String uid = "";
         private TrafficHistory history = new TrafficHistory();
-        private Optional<Instant> recoveryPoint = Optional.empty();
 
         Watched(Instant askedAt) {
             this.askedAt = askedAt;
@@ -142,16 +141,14 @@ final class TrafficMonitor implements AutoCloseable {
             if (!current.equals(uid)) {
                 uid = current;
                 history = new TrafficHistory();
-                recoveryPoint = Optional.empty();
             }
             Set<String> nodes = expectedNodes(observation);
             Map<String, NodeReading> expected = new HashMap<>(readings);
             expected.keySet().retainAll(nodes);
             history.add(at, nodes.size(), expected);
-            recoveryPoint = NewestRecoveryPoint.of(observation, readings, at, recoveryPoint);
         }
 
-        synchronized Responses.Traffic response(Responses.Seen seen, Instant now) {
+        synchronized Responses.Traffic response(Responses.Seen seen, Instant now, Optional<Instant> recoveryPoint) {
             askedAt = now;
             return new Responses.Traffic(
                     seen,

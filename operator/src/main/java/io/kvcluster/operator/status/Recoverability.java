@@ -5,6 +5,8 @@ import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.kvcluster.crd.Backup;
+import io.kvcluster.crd.BackupStatus;
+import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.MemberStatus;
 import io.kvcluster.operator.nodeadmin.WatchState;
 import io.kvcluster.operator.observation.Archives;
@@ -162,7 +164,7 @@ final class Recoverability {
                 || (starting && !anyIn(reports, ArchiveStatus::getBehindList, lacking))) {
             return unmet(
                     SNAPSHOT_PENDING,
-                    count + " have no recovery point yet" + detail,
+                    count + (hasWindow() ? " have no new recovery point yet" : " have no recovery point yet") + detail,
                     "wait for their snapshots; to speed them up, increase spec.backup.bytesPerSecond");
         }
         return unmet(
@@ -170,6 +172,13 @@ final class Recoverability {
                 count + " have no recovery point within spec.backup.rpo, " + backup.rpo()
                         + firstBehind(reports, lacking) + detail,
                 "restore any unavailable members, free any full disks, and check the throughput of the archive; or increase spec.backup.rpo");
+    }
+
+    private boolean hasWindow() {
+        return Optional.ofNullable(observation.cluster().getStatus())
+                .map(KvClusterStatus::backup)
+                .map(BackupStatus::latestRecoveryTime)
+                .isPresent();
     }
 
     /** One partition holds back the restore of all. */

@@ -145,6 +145,19 @@ const NOT_RECOVERABLE = {
   ArchiveUnreachable: ['bad', 'Archive unreachable'],
 };
 
+const GAPS_SHOWN = 3;
+const GAP_REASONS = { Interrupted: 'archiving was interrupted', Unobserved: 'not observed by the operator' };
+
+/** A gap without a start precedes a window whose start is not shown either. */
+function gapLines(all) {
+  const gaps = all.filter(gap => gap.from);
+  return gaps.length === 0 ? [] : [
+    'A restore may refuse the times in ' + count(gaps.length, 'gap') + (gaps.length > GAPS_SHOWN ? '; kv backup --list shows all.' : '.'),
+    ...gaps.slice(-GAPS_SHOWN).map(gap => make('p', 'quiet', 'Gap from ', make('time', '', gap.from), ' to ', make('time', '', gap.to),
+      ': ' + (GAP_REASONS[gap.reason] ?? gap.reason))),
+  ];
+}
+
 /** Times stay in RFC 3339 format, so that they can be copied into a restore. */
 function recovery(cluster, traffic, now) {
   const recoverable = condition(cluster, 'Recoverable');
@@ -152,14 +165,12 @@ function recovery(cluster, traffic, now) {
     return cluster.conditions.length === 0 || cluster.phase === 'Invalid' ? answer('idle', 'Not known yet')
       : answer('warn', 'Backups are off', 'A wrong delete cannot be undone. Set spec.backup to turn them on.');
   }
-  const point = traffic?.newestRecoveryPoint;
-  const { earliestRecoveryTime, nextScheduleTime } = cluster.recovery || {};
+  const { earliestRecoveryTime, latestRecoveryTime, nextScheduleTime, gaps = [] } = cluster.recovery || {};
+  const point = traffic?.newestRecoveryPoint ?? latestRecoveryTime;
   const time = (name, value) => value && make('p', 'quiet', name + ' ', make('time', '', value));
-  const times = [time('Newest', point), time('Earliest', earliestRecoveryTime), time('Next scheduled backup', nextScheduleTime)];
+  const times = [time('Newest', point), time('Earliest', earliestRecoveryTime), ...gapLines(gaps), time('Next scheduled backup', nextScheduleTime)];
   if (recoverable.status === 'True') {
-    // A node that did not report may have archived more.
-    const bound = traffic?.samples.slice(-1).some(isPartial) ? 'At most ' : '';
-    return answer('good', point ? bound + ago(point, now) + ' ago' : 'Up to date', 'Continuous backups are on.', ...times);
+    return answer('good', point ? 'At most ' + ago(point, now) + ' ago' : 'Up to date', 'Continuous backups are on.', ...times);
   }
   const [tone, title] = NOT_RECOVERABLE[recoverable.reason] || ['warn', 'Backups are behind'];
   return answer(tone, title, point && 'The last known recovery point was ' + ago(point, now) + ' ago.', sentence(recoverable.message), ...times);

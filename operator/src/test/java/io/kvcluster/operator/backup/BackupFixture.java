@@ -104,13 +104,13 @@ final class BackupFixture {
     }
 
     void reconcile(Listing cached) {
-        Reconciliation latest =
-                new Reconciliation(Optional.of(world.setTime(now).observe()), Optional.of(clusterStatus()), now);
+        Reconciliation latest = new Reconciliation(
+                Optional.of(world.setTime(now).observe()), Optional.of(clusterStatus(report.status())), now);
         report = operator.reconcile(Optional.of(latest).filter(_ -> observed), cached, now);
-        world.withStatus(clusterStatus());
+        world.withStatus(clusterStatus(report.status()));
     }
 
-    private KvClusterStatus clusterStatus() {
+    KvClusterStatus clusterStatus(@Nullable BackupStatus backup) {
         return new KvClusterStatus(
                 null,
                 null,
@@ -124,7 +124,7 @@ final class BackupFixture {
                 null,
                 null,
                 null,
-                report.status(),
+                backup,
                 null,
                 null,
                 null,

@@ -2,11 +2,14 @@ package io.kvcluster.operator.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvcluster.crd.BackupStatus;
+import io.kvcluster.crd.RecoveryGap;
 import io.kvcluster.proto.backup.ArchiveProblem;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +34,17 @@ class BackupMetricsTest {
                 .containsEntry("kvcluster_last_backup_timestamp_seconds", (double)
                         Instant.parse(fixture.status("second").time()).getEpochSecond());
 
+        metrics.forget(BackupFixture.KEY);
+        assertThat(values()).isEmpty();
+    }
+
+    @Test
+    void exportsTheEndAndTheGapsOfTheRecoveryWindow() {
+        RecoveryGap gap = new RecoveryGap("1970-01-01T00:00:10Z", "1970-01-01T00:00:50Z", RecoveryGap.INTERRUPTED);
+        metrics.updateWindow(
+                BackupFixture.KEY, BackupStatus.EMPTY.withWindow("1970-01-01T00:01:00Z", List.of(gap), null));
+        assertThat(values())
+                .isEqualTo(Map.of("kvcluster_latest_recovery_timestamp_seconds", 60.0, "kvcluster_recovery_gaps", 1.0));
         metrics.forget(BackupFixture.KEY);
         assertThat(values()).isEmpty();
     }

@@ -114,7 +114,11 @@ class ConsoleCheck {
         console.publishBackups();
         soon().until(() -> browser.count("#backups tbody tr") == 3);
         assertThat(browser.text("#recovery"))
-                .contains("2026-02-22T12:00:00Z", "Next scheduled backup 2026-03-02T03:00:00Z");
+                .contains(
+                        "2026-02-22T12:00:00Z",
+                        "Newest 2026-03-01T11:59:00Z",
+                        "Gap from 2026-02-23T10:00:00Z to 2026-02-23T10:02:00Z: archiving was interrupted",
+                        "Next scheduled backup 2026-03-02T03:00:00Z");
         assertThat(browser.text("#backups tbody")).contains("Pending", "<b>access</b> denied", "Completed", "1.5 MiB");
         assertThat(browser.text("#restore")).contains("Loading", "16 of 64 partitions");
         assertThat(browser.evaluate("document.querySelector('#restore progress').value")
@@ -196,7 +200,6 @@ class ConsoleCheck {
     void chartsAHealthyClusterAndThenADegradedOne() throws Exception {
         console.close();
         console = new ConsoleFixture(ZONES.replace("6,", "6, backup: {volume: {claimName: backups}},"));
-        console.archive(3, 7, 5);
         publishStatus();
         console.publishCondition("Recoverable", "True", "RpoMet");
         visit();
@@ -207,12 +210,13 @@ class ConsoleCheck {
         assertThat(browser.text("#latency .title")).isEqualTo("–");
 
         load(0);
+        console.recoveryPoint = Optional.of(console.now.minusSeconds(7));
         console.world.setTime(console.now);
         console.publishObservation();
         soon().until(() -> browser.text("#errors .lines").equals("None in the last 2 min."));
         assertThat(browser.text("#requests")).contains("4,800 per second", "3,600 reads and 1,200 writes");
         assertThat(browser.text("#latency")).contains("4.9 ms", "half take under 0.83 ms");
-        assertThat(browser.text("#recovery .title")).isEqualTo("7 s ago");
+        soon().until(() -> browser.text("#recovery .title").equals("At most 7 s ago"));
         assertThat(browser.count("#coverage[hidden]")).isEqualTo(1);
         look("healthy");
         browser.screen(1300, 900, true);

@@ -11,13 +11,13 @@ import io.kvcluster.crd.KvBackupStatus;
 import io.kvcluster.crd.KvClusterStatus;
 import io.kvcluster.crd.Link;
 import io.kvcluster.crd.LinkState;
+import io.kvcluster.crd.RecoveryGap;
 import io.kvcluster.crd.RestoreStatus;
 import io.kvcluster.operator.moves.MoveProgress;
 import io.kvcluster.operator.observation.FakeKubernetes;
 import io.kvcluster.operator.observation.LatestReconciliations;
 import io.kvcluster.operator.resources.ClusterKey;
 import io.kvcluster.operator.status.Statuses;
-import io.kvcluster.proto.backup.ArchiveStatus;
 import io.kvcluster.security.AllowedHosts;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -48,6 +48,7 @@ final class ConsoleFixture implements AutoCloseable {
     final PrometheusRegistry registry = new PrometheusRegistry();
     final FakeKubernetes world;
     volatile List<KvBackup> backups = List.of();
+    volatile Optional<Instant> recoveryPoint = Optional.empty();
     volatile boolean live = true;
     volatile boolean ready = true;
     volatile OperatorRole role = new OperatorRole.Leading(true);
@@ -78,7 +79,12 @@ final class ConsoleFixture implements AutoCloseable {
     private ConsoleFixture(FakeKubernetes world, boolean showsClusters, int port, Optional<ConsoleLogin> login) {
         this.world = world;
         ClusterViews views = new ClusterViews(
-                reconciliations, key -> world.nodes().states(key), _ -> backups, () -> role, () -> now);
+                reconciliations,
+                key -> world.nodes().states(key),
+                _ -> backups,
+                _ -> recoveryPoint,
+                () -> role,
+                () -> now);
         traffic = views.trafficMonitor(this::readMetrics);
         try {
             console = Console.start(
@@ -131,21 +137,6 @@ final class ConsoleFixture implements AutoCloseable {
         traffic.sample();
     }
 
-    /** Shares the archiving of the partitions among the first pods, which have these lags. */
-    void archive(int... lagSeconds) {
-        for (int i = 0; i < lagSeconds.length; i++) {
-            ArchiveStatus.Builder status = ArchiveStatus.newBuilder();
-            for (int partition = i; partition < world.ring().partitions(); partition += lagSeconds.length) {
-                status.addCurrent(partition);
-            }
-            String pod = world.expectedPods().get(i);
-            world.edit(pod, report -> report.archive = Optional.of(status.build()));
-            metrics(pod).rpo.set(30);
-            metrics(pod).archiveLag.set(lagSeconds[i]);
-        }
-        publishObservation();
-    }
-
     /** Publishes the current observation to the console, as a reconciliation does. */
     ConsoleFixture publishObservation() {
         reconciliations.observed(world.observe());
@@ -173,6 +164,9 @@ final class ConsoleFixture implements AutoCloseable {
                 new RestoreStatus(RestoreStatus.LOADING, "importing", "source-id", time, 64, 16, 25, "another cluster");
         BackupStatus window = new BackupStatus(
                 "2026-02-22T12:00:00Z",
+                "2026-03-01T11:59:00Z",
+                List.of(new RecoveryGap("2026-02-23T10:00:00Z", "2026-02-23T10:02:00Z", RecoveryGap.INTERRUPTED)),
+                "id/0/location",
                 "nightly",
                 time,
                 time,

@@ -41,6 +41,8 @@ class ConsoleTest {
         console.publishObservation().publishOtherCluster("ns", "demo").publishBackups();
         JsonNode cluster = console.json("/clusters/ns/demo");
         assertThat(cluster.at("/recovery/earliestRecoveryTime").textValue()).isEqualTo("2026-02-22T12:00:00Z");
+        assertThat(cluster.at("/recovery/latestRecoveryTime").textValue()).isEqualTo("2026-03-01T11:59:00Z");
+        assertThat(cluster.at("/recovery/gaps/0/reason").textValue()).isEqualTo("Interrupted");
         assertThat(cluster.at("/restore/percent").intValue()).isEqualTo(25);
         assertThat(cluster.get("backups").findValuesAsText("name")).containsExactly("new", "manual", "nightly");
         assertThat(cluster.at("/backups/2/state").textValue()).isEqualTo("Completed");

@@ -22,8 +22,6 @@ final class FakeMetrics {
             .register(registry);
     final Counter overloads = counter("kvstore_overload_rejections_total", "where");
     final Counter denials = counter("kvstore_auth_rejections_total", "enforced", "reason");
-    final Gauge archiveLag = gauge("kvstore_archive_lag_seconds");
-    final Gauge rpo = gauge("kvstore_archive_rpo_seconds");
     boolean responds = true;
 
     FakeMetrics(double startedSeconds) {

@@ -3,8 +3,6 @@ package io.kvcluster.operator.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kvcluster.proto.backup.ArchiveGap;
-import io.kvcluster.proto.backup.ArchiveStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -115,40 +113,11 @@ class TrafficTest {
     }
 
     @Test
-    void theRecoveryPointIsThatOfTheMostDelayedPartition() {
+    void theRecoveryPointDoesNotDependOnTheNodesMetrics() {
         assertThat(traffic().has("newestRecoveryPoint")).isFalse();
-        console.archive(3, 9, 5);
-        Instant point = recoveryPoint(next());
-        assertThat(point).isEqualTo(console.now.minusSeconds(9));
-
+        Instant point = console.now.minusSeconds(9);
+        console.recoveryPoint = Optional.of(point);
         console.metrics("demo-0").responds = false;
-        assertThat(recoveryPoint(next())).as("unknown partitions hold it back").isEqualTo(point);
-
-        console.world.edit(
-                "demo-1",
-                report -> report.archive = Optional.of(
-                        ArchiveStatus.newBuilder().addSnapshotPending(1).build()));
-        console.publishObservation();
-        assertThat(next().has("newestRecoveryPoint")).isFalse();
-    }
-
-    @Test
-    void theRecoveryPointIsNeverInsideAGap() {
-        console.archive(3, 3, 3);
-        Instant before = console.now.minusSeconds(20);
-        ArchiveGap gap = ArchiveGap.newBuilder()
-                .setAfterMillis(before.toEpochMilli())
-                .setBeforeMillis(console.now.toEpochMilli())
-                .build();
-        console.world.edit(
-                "demo-1",
-                report -> report.archive = report.archive.map(
-                        status -> status.toBuilder().addGaps(gap).build()));
-        console.publishObservation();
-        assertThat(recoveryPoint(next())).isEqualTo(before);
-    }
-
-    private static Instant recoveryPoint(JsonNode traffic) {
-        return Instant.parse(traffic.get("newestRecoveryPoint").textValue());
+        assertThat(next().get("newestRecoveryPoint").textValue()).isEqualTo(point.toString());
     }
 }
