@@ -27,7 +27,7 @@ class BackupCommandTest {
                 spec: {backup: {volume: {claimName: backups}}}
                 status:
                   conditions: [{type: Recoverable, status: "True"}]
-                  backup: {earliestRecoveryTime: "2026-05-01T00:00:00Z"}
+                  backup: {earliestRecoveryTime: "2026-05-01T00:00:00Z", latestRecoveryTime: "2026-05-03T00:00:00Z"}
                 """);
     }
 
@@ -97,11 +97,35 @@ class BackupCommandTest {
     }
 
     @Test
+    void listsTheWindowAndTheGapsOfAStoppedCluster() throws IOException {
+        api.put("kvclusters/demo", """
+                spec: {backup: {volume: {claimName: backups}}}
+                status:
+                  conditions: [{type: Recoverable, status: "False", message: spec.stopped is true}]
+                  backup:
+                    earliestRecoveryTime: "2026-05-01T00:00:00Z"
+                    latestRecoveryTime: "2026-05-03T00:00:00Z"
+                    gaps:
+                    - {from: "2026-05-01T10:00:00Z", to: "2026-05-01T10:02:00Z", reason: Interrupted}
+                    - {from: "2026-05-02T10:00:00Z", to: "2026-05-02T10:01:00Z", reason: Unobserved}
+                """);
+        assertThat(api.run("backup", "--list").out())
+                .contains(
+                        "from 2026-05-01T00:00:00Z to 2026-05-03T00:00:00Z; recent writes may not be recoverable: spec.stopped",
+                        "gap from 2026-05-01T10:00:00Z to 2026-05-01T10:02:00Z: archiving was interrupted",
+                        "gap from 2026-05-02T10:00:00Z to 2026-05-02T10:01:00Z: not observed");
+        assertThat(api.run("backup", "--list", "-o", "json").json().at("/clusters/0/gaps"))
+                .hasSize(2);
+    }
+
+    @Test
     void listsWindowAndBackupsAlsoOfDeletedClusters() throws IOException {
         api.put("kvbackups/a", "{spec: {cluster: demo}, status: {state: Completed}}");
         api.put("kvbackups/b", "{spec: {cluster: gone}, status: {state: Damaged, message: object x is missing}}");
         assertThat(api.run("backup", "--list").out())
-                .contains("demo: recovery window from 2026-05-01T00:00:00Z to now", "b: object x is missing");
+                .contains(
+                        "demo: recovery window from 2026-05-01T00:00:00Z to 2026-05-03T00:00:00Z; archiving continues",
+                        "b: object x is missing");
         assertThat(api.run("backup", "gone", "--list", "-o", "json").json().findValuesAsText("name"))
                 .containsExactly("b");
         assertThat(api.run("backup", "other", "--list").code()).isEqualTo(1);

@@ -62,6 +62,10 @@ record BackupList(List<JsonNode> clusters, List<JsonNode> backups) {
     void print(PrintWriter out) {
         for (JsonNode cluster : clusters) {
             out.println(ObjectKind.nameOf(cluster) + ": " + window(cluster));
+            cluster.at("/status/backup/gaps")
+                    .valueStream()
+                    .filter(gap -> gap.has("from"))
+                    .forEach(gap -> out.println("  " + gap(gap)));
             cluster.at("/status/backup/earlierData").forEach(note -> out.println("  " + note.asText()));
         }
         if (!clusters.isEmpty()) {
@@ -97,15 +101,33 @@ record BackupList(List<JsonNode> clusters, List<JsonNode> backups) {
             return "backups are not enabled";
         }
         JsonNode earliest = cluster.at("/status/backup/earliestRecoveryTime");
-        if (Statuses.isTrue(cluster, "Recoverable")) {
-            return earliest.isTextual()
-                    ? "recovery window from " + earliest.asText() + " to now"
-                    : "recent writes are recoverable; the start of the recovery window is not known yet (if this lasts ten minutes, see the events in kubectl describe kvc)";
+        JsonNode latest = cluster.at("/status/backup/latestRecoveryTime");
+        String known = "";
+        if (earliest.isTextual()) {
+            known = latest.isTextual()
+                    ? "recovery window from " + earliest.asText() + " to " + latest.asText()
+                    : "the recovery window starts at " + earliest.asText() + ", and its end is not confirmed yet";
+        } else if (latest.isTextual()) {
+            known = "the newest recovery point is " + latest.asText();
         }
-        return (earliest.isTextual() ? "recovery window from " + earliest.asText() + ", but " : "")
-                + "recent writes may not be recoverable: "
+        String prefix = known.isEmpty() ? "" : known + "; ";
+        if (Statuses.isTrue(cluster, "Recoverable")) {
+            return prefix
+                    + (earliest.isTextual()
+                            ? "archiving continues"
+                            : "recent writes are recoverable; the start of the recovery window is not known yet (if this lasts ten minutes, see the events in kubectl describe kvc)");
+        }
+        return prefix + "recent writes may not be recoverable: "
                 + Statuses.condition(cluster, "Recoverable")
                         .path("message")
                         .asText("the operator has not reported a status");
+    }
+
+    private static String gap(JsonNode gap) {
+        return "gap from " + gap.path("from").asText() + " to " + gap.path("to").asText() + ": "
+                + (gap.path("reason").asText().equals("Unobserved")
+                        ? "not observed by the operator"
+                        : "archiving was interrupted")
+                + ", so a restore or an undo may refuse these times";
     }
 }
