@@ -28,7 +28,7 @@ public record RestoreStatus(
         @JsonPropertyDescription("Estimated progress, from 0 to 100.") @Nullable Integer percent,
 
         @JsonPropertyDescription(
-                "Names other data in the archive that you may want instead: another cluster of the same name, or the state before a loss of data.")
+                "Says if the restored data is no cut, and names other data in the archive that you may want instead: another cluster of the same name, or the state before a loss of data.")
         @Nullable String warning) {
     public static final String PLANNING = "Planning";
     public static final String LOADING = "Loading";

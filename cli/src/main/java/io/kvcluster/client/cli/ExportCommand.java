@@ -11,16 +11,20 @@ import io.kvcluster.client.bulk.ExportSource;
 import io.kvcluster.client.bulk.Exporter;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.bulk.KeysChangedException;
+import io.kvcluster.client.cli.backup.PastTime;
 import io.kvcluster.client.cli.common.ConnectionOptions;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ProgressLine;
 import io.kvcluster.client.cli.common.Units;
+import io.kvcluster.client.cli.undo.ArchivedValues;
 import io.kvcluster.client.records.RedisDatabases;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,7 +40,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Export keys and values as JSON Lines, for kv import.",
-            "An export is a cut: it shows the state of one instant. If the selected keys change during each of three attempts, it fails and leaves no file, unless --live is set. If it is interrupted, continue with --resume.",
+            "An export is a cut: it shows the state of one instant. If the selected keys change during each of three attempts, it reads them from the backup archive. Without backups, it fails and leaves no file, unless --live is set. If it is interrupted, continue with --resume.",
             "With --consistency local, no quorum or leader is needed: the command makes a live copy of the reachable replicas and reports the data that may be missing."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -90,9 +94,21 @@ final class ExportCommand implements Callable<Integer> {
                     "Allow keys to change during the export. The file may then show a state that never existed, such as a part of a transaction.")
     private boolean live;
 
+    @Option(
+            names = "--time",
+            paramLabel = "TIMESTAMP",
+            description = "Export the state at " + PastTime.FORMS + ", from the backup archive.")
+    private @Nullable String time;
+
+    /** Set if the values came from the archive. */
+    private @Nullable Instant archivedAt;
+
+    private boolean archiveIsNoCut;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkLevel();
+        checkTime();
         ExportSelection selection = selection();
         try (ExportFile lines = open(selection)) {
             if (isCut() && lines.isLiveCopy()) {
@@ -111,24 +127,78 @@ final class ExportCommand implements Callable<Integer> {
             ExportSource source = ExportSource.ofCluster(client, connection.options(level), selection);
             Exporter exporter = new Exporter(lines);
             long begin = System.nanoTime();
-            try (ProgressLine _ = ProgressLine.start(output.err(), () -> line(exporter, begin))) {
-                if (isCut()) {
-                    exporter.cut(source, client, connection.timeout());
-                } else {
-                    exporter.copy(source);
+            if (time != null) {
+                exportArchive(client, selection, exporter, lines);
+            } else {
+                try {
+                    exportCluster(client, source, exporter, begin);
+                } catch (KeysChangedException changed) {
+                    exportArchiveInstead(client, selection, exporter, lines, changed);
                 }
-            } catch (KeysChangedException e) {
-                lines.delete();
-                throw new IOException(
-                        e.getMessage()
-                                + "\nNothing was exported, because the result could show a state that never existed."
-                                + " Stop the writers, select other keys with --prefix or --database, or add --live to accept such a copy",
-                        e);
-            } catch (IOException e) {
-                throw new IOException(e.getMessage() + describeInterruption(exporter), e);
             }
             report(exporter, begin);
             return exporter.gaps().hasUnreadData() ? ExitCode.FAILED : ExitCode.OK;
+        }
+    }
+
+    private void exportCluster(KvClient client, ExportSource source, Exporter exporter, long begin)
+            throws IOException, InterruptedException {
+        try (ProgressLine _ = ProgressLine.start(output.err(), () -> line(exporter, begin))) {
+            if (isCut()) {
+                exporter.cut(source, client, connection.timeout());
+            } else {
+                exporter.copy(source);
+            }
+        } catch (KeysChangedException changed) {
+            throw changed;
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + describeInterruption(exporter), e);
+        }
+    }
+
+    private void exportArchiveInstead(
+            KvClient client,
+            ExportSelection selection,
+            Exporter exporter,
+            ExportFile lines,
+            KeysChangedException changed)
+            throws IOException, InterruptedException {
+        try {
+            exportArchive(client, selection, exporter, lines);
+        } catch (IOException e) {
+            throw new IOException(
+                    changed.getMessage()
+                            + "\nNothing was exported, because the result could show a state that never existed."
+                            + " Stop the writers, select other keys with --prefix or --database, or add --live to accept such a copy"
+                            + "\nThe backup archive could not be used instead: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** Such an export cannot be resumed, so a failure leaves no file. */
+    private void exportArchive(KvClient client, ExportSelection selection, Exporter exporter, ExportFile lines)
+            throws IOException, InterruptedException {
+        try (ArchivedValues values = ArchivedValues.of(client, output, selection, Optional.ofNullable(time))) {
+            if (!values.isCut() && !live) {
+                throw new IOException(
+                        "the recovery point is no cut" + (time == null ? "" : "; add --live to accept it"));
+            }
+            exporter.copy(values);
+            archivedAt = values.time();
+            archiveIsNoCut = !values.isCut();
+        } catch (IOException | IllegalArgumentException e) {
+            lines.delete();
+            throw e;
+        }
+    }
+
+    private void checkTime() {
+        if (time != null) {
+            PastTime.parse(time, Instant.now());
+            if (resume || level == Level.LOCAL) {
+                throw new ParameterException(
+                        spec.commandLine(), "--time cannot be combined with --resume or --consistency local");
+            }
         }
     }
 
@@ -209,7 +279,12 @@ final class ExportCommand implements Callable<Integer> {
         json.put("withSiblings", exporter.withSiblings()).put("deletedOrExpired", exporter.deletedOrExpired());
         json.put("seconds", elapsed(begin).toMillis() / 1e3);
         ExportGaps gaps = exporter.gaps();
-        json.put("complete", gaps.isEmpty()).put("cut", isCut());
+        boolean cut = archivedAt == null ? isCut() : !archiveIsNoCut;
+        json.put("complete", gaps.isEmpty()).put("cut", cut);
+        if (archivedAt != null) {
+            json.put("time", archivedAt.toString());
+            output.hint("The values are those of " + archivedAt + ", from the backup archive.");
+        }
         if (!gaps.isEmpty()) {
             gaps.writeTo(json);
             output.error(ExportWarnings.of(gaps));
@@ -228,7 +303,7 @@ final class ExportCommand implements Callable<Integer> {
                     Units.count(exporter.exported()),
                     Units.bytes(exporter.bytes()),
                     Units.duration(elapsed(begin)),
-                    isCut() ? "" : " (live copy)",
+                    cut ? "" : " (live copy)",
                     gaps.isEmpty() ? "" : " (partial export)");
             if (exporter.withSiblings() > 0) {
                 out.println(Units.count(exporter.withSiblings()) + " keys have several values (siblings)");

@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
@@ -7,13 +8,18 @@ import io.kvcluster.client.Level;
 import io.kvcluster.client.Reading;
 import io.kvcluster.client.ValueType;
 import io.kvcluster.client.bulk.KeyText;
+import io.kvcluster.client.cli.backup.PastTime;
 import io.kvcluster.client.cli.common.ConnectionOptions;
+import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
+import io.kvcluster.client.cli.undo.ArchivedValues;
+import io.kvcluster.client.records.Entry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -76,9 +82,18 @@ final class GetCommand implements Callable<Integer> {
             description = "With --prefix, the maximum number of keys to read. Default: 0 (no limit).")
     private long limit;
 
+    @Option(
+            names = "--time",
+            paramLabel = "TIMESTAMP",
+            description = "Read the value that the key had at " + PastTime.FORMS + ", from the backup archive.")
+    private @Nullable String time;
+
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         ByteString name = ByteString.copyFrom(Outcomes.bytes(key, base64));
+        if (time != null) {
+            return getEarlier(name, time);
+        }
         if (prefix) {
             return getPrefix(name);
         }
@@ -104,6 +119,47 @@ final class GetCommand implements Callable<Integer> {
             }
             return outcome instanceof GetOutcome.NotFound ? exitCodes.negative() : Outcomes.exitCode(outcome);
         }
+    }
+
+    private int getEarlier(ByteString name, String timeText) throws IOException, InterruptedException {
+        if (prefix || !after.isEmpty() || limit != 0) {
+            throw new IllegalArgumentException(
+                    "--time cannot be combined with --prefix, --after or --limit; use kv export - --prefix PREFIX --time TIME");
+        }
+        PastTime.parse(timeText, Instant.now());
+        try (KvClient client = connection.open()) {
+            if (client.awaitRing(connection.timeout()).isEmpty()) {
+                throw new IOException(connection.noRing(client));
+            }
+            try (ArchivedValues values = ArchivedValues.ofKey(client, output, name, timeText)) {
+                return printEarlier(name, values.get(name), values.time());
+            }
+        }
+    }
+
+    private int printEarlier(ByteString name, Optional<Entry> found, Instant at) throws IOException {
+        ObjectNode json = Output.object();
+        KeyText.write(json, name);
+        json.put("outcome", found.isPresent() ? "found" : "not-found").put("time", at.toString());
+        if (found.isEmpty()) {
+            output.result(json, _ -> output.error("'" + KeyText.abbreviated(name) + "' had no value at " + at));
+            return exitCodes.negative();
+        }
+        Entry entry = found.get();
+        KeyText.write(json, "value", "encoding", entry.value());
+        KeyText.writeType(json, entry.type());
+        entry.expiresAt().ifPresent(expiry -> json.put("expiresAt", expiry.toString()));
+        entry.siblings()
+                .forEach(older ->
+                        KeyText.write(json.withArray("olderSiblings").addObject(), "value", "encoding", older.value()));
+        if (writeBytes(entry.value().toByteArray())) {
+            endValueLine(entry.value());
+        } else {
+            output.result(json, out -> out.println(KeyText.of(entry.value())));
+            output.out().flush();
+        }
+        output.hint("as of " + at + (entry.siblings().isEmpty() ? "" : "; -o json lists its older siblings"));
+        return ExitCode.OK;
     }
 
     private int getPrefix(ByteString start) throws IOException {

@@ -64,6 +64,11 @@ public final class RestorePlanner {
         };
         RestorePlan plan = RestorePlan.of(archive, clusterId, points);
         warnings.addAll(LossBackups.describe(cluster, plan.newestPoint().beginMillis()));
+        if (!plan.isExact()) {
+            warnings.add("the recovery point is no cut: it can lack any write from "
+                    + Instant.ofEpochMilli(plan.completeUntilMillis()) + " to "
+                    + Instant.ofEpochMilli(plan.newestPoint().endMillis()) + ", and have a later one");
+        }
         if (points.stream().anyMatch(point -> point.linkLagMillis() > NOTABLE_LAG_MILLIS)) {
             warnings.add("the source lacked the writes of its linked cluster since "
                     + Instant.ofEpochMilli(plan.completeUntilMillis()));

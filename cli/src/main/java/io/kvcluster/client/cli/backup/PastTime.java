@@ -24,6 +24,15 @@ public final class PastTime {
         }
     }
 
+    /** Like {@link #parse}, and also rejects a time in the future. A time from another clock may be slightly ahead. */
+    public static Instant parsePast(String text, Instant now) {
+        Instant time = parse(text, now);
+        if (time.isAfter(now.plusSeconds(2)) || time.isBefore(Instant.EPOCH)) {
+            throw new IllegalArgumentException("--time is '" + text + "', but must be between 1970 and now, " + now);
+        }
+        return time.truncatedTo(ChronoUnit.MILLIS);
+    }
+
     private static Instant ago(String text, Instant now) {
         String age = text.strip()
                 .toLowerCase(Locale.ROOT)

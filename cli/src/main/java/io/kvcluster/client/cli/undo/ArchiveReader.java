@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli.undo;
 
+import com.google.protobuf.ByteString;
 import io.kvcluster.client.AccessErrors;
 import io.kvcluster.client.Archives;
 import io.kvcluster.client.KvClient;
@@ -11,9 +12,12 @@ import io.kvcluster.proto.archive.ReadArchiveRequest;
 import io.kvcluster.proto.archive.ReadArchiveResponse;
 import io.kvcluster.proto.ring.Member;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -23,6 +27,30 @@ final class ArchiveReader {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
     private static final long PAUSE_MILLIS = 500;
+
+    /** Another node's clock can be ahead, and the next cut is up to a second away. */
+    private static final Duration CLOCK_MARGIN = Duration.ofSeconds(2);
+
+    /**
+     * What a read has returned.
+     *
+     * @param time it has no later write
+     * @param completeUntil it has every write that was acknowledged earlier
+     * @param exact it is the state of the keys at {@code time}
+     */
+    record View(Instant time, Instant completeUntil, boolean exact) {
+        /** Empty if it is the state at the requested time, or no time was requested. */
+        Optional<String> caveat(Optional<Instant> requested) {
+            if (!exact) {
+                return Optional.of("This recovery point is no cut: it can lack any write from " + completeUntil + " to "
+                        + time + ", and have a later one.");
+            }
+            return requested
+                    .filter(time::isBefore)
+                    .map(later ->
+                            "This is the state at " + time + ", the last that the archive has before " + later + ".");
+        }
+    }
 
     private static final class RetryableException extends IOException {
         private static final long serialVersionUID = 1;
@@ -46,26 +74,76 @@ final class ArchiveReader {
         return progress;
     }
 
-    /** Returns the time before which the state has every acknowledged write. The client must have a ring. */
-    Instant read(ReadArchiveRequest query, Predicate<ArchivedRecord> wanted, EarlierState state)
+    /**
+     * The cluster's clock, by which times and ages are understood. The client must have a ring.
+     *
+     * @param key one that the caller may read from the archive
+     */
+    Clock clock(ByteString key, boolean prefix) throws IOException, InterruptedException {
+        ReadArchiveRequest request = ReadArchiveRequest.newBuilder()
+                .setReadId(ThreadLocalRandom.current().nextLong())
+                .setKey(key)
+                .setPrefix(prefix)
+                .setOnlyTime(true)
+                .build();
+        return onAnyMember(storeId -> {
+            ReadArchiveResponse response = send(storeId, request);
+            if (response.getFailure().getRetryable()) {
+                throw new RetryableException(response.getFailure().getMessage());
+            }
+            // The read reports any other failure. The previous release does not tell its time.
+            long offsetMillis = response.getNowMillis() == 0 ? 0 : response.getNowMillis() - System.currentTimeMillis();
+            return Clock.tick(Clock.offset(Clock.systemUTC(), Duration.ofMillis(offsetMillis)), Duration.ofMillis(1));
+        });
+    }
+
+    /** The client must have a ring. */
+    View read(ReadArchiveRequest query, Predicate<ArchivedRecord> wanted, EarlierState state)
             throws IOException, InterruptedException {
+        return onAnyMember(storeId -> {
+            state.clear(); // Another member may choose a later recovery point.
+            return read(storeId, query, wanted, state);
+        });
+    }
+
+    /** Like {@link #read}, for a recovery point that has every write acknowledged so far. The query's time is ignored. */
+    View readLatest(ReadArchiveRequest query, Clock clock, Predicate<ArchivedRecord> wanted, EarlierState state)
+            throws IOException, InterruptedException {
+        Instant started = clock.instant();
+        while (true) {
+            Instant time = clock.instant().plus(CLOCK_MARGIN).truncatedTo(ChronoUnit.SECONDS);
+            View view =
+                    read(query.toBuilder().setTimeMillis(time.toEpochMilli()).build(), wanted, state);
+            if (!view.time().isBefore(started)) {
+                return view;
+            }
+            if (time.isAfter(started.plus(MAX_WAIT))) {
+                throw new IOException("the newest recovery point, at " + view.time() + ", lacks the latest writes");
+            }
+        }
+    }
+
+    private interface Attempt<T> {
+        T on(String storeId) throws IOException;
+    }
+
+    private <T> T onAnyMember(Attempt<T> attempt) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
-        for (int attempt = 0; ; attempt++) {
+        for (int number = 0; ; number++) {
             List<Member> members = client.ring().orElseThrow().members();
             try {
-                return read(members.get(attempt % members.size()).getStoreId(), query, wanted, state);
+                return attempt.on(members.get(number % members.size()).getStoreId());
             } catch (RetryableException failed) {
                 if (System.nanoTime() - deadlineNanos > 0) {
                     throw failed;
                 }
                 progress = "Reading the archive: " + failed.getMessage();
-                state.clear(); // Another member may choose a later recovery point.
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         }
     }
 
-    private Instant read(String storeId, ReadArchiveRequest query, Predicate<ArchivedRecord> wanted, EarlierState state)
+    private View read(String storeId, ReadArchiveRequest query, Predicate<ArchivedRecord> wanted, EarlierState state)
             throws IOException {
         ReadArchiveRequest.Builder request =
                 query.toBuilder().setReadId(ThreadLocalRandom.current().nextLong());
@@ -83,7 +161,11 @@ final class ArchiveReader {
                     }
                 }
                 if (page.getLast()) {
-                    return Instant.ofEpochMilli(page.getCompleteUntilMillis());
+                    return new View(
+                            Instant.ofEpochMilli(
+                                    page.getTimeMillis() == 0 ? query.getTimeMillis() : page.getTimeMillis()),
+                            Instant.ofEpochMilli(page.getCompleteUntilMillis()),
+                            page.getExact());
                 }
                 progress = Units.progress((double) page.getReadBytes() / Math.max(1, page.getTotalBytes()))
                         + "Reading the archive: " + Units.count(state.keys().size(), "key") + " found";

@@ -10,8 +10,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 
 /**
@@ -23,7 +23,8 @@ final class EarlierState implements Closeable {
 
     private record Stored(ByteString order, long offset, int length) {}
 
-    private final Map<ByteString, Stored> index = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+    private final NavigableMap<ByteString, Stored> index =
+            new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private final FileChannel file;
     private long indexBytes;
 
@@ -45,7 +46,7 @@ final class EarlierState implements Closeable {
         if (indexBytes > Runtime.getRuntime().maxMemory() / 2) {
             throw new IOException(
                     "the prefix has more than " + index.size()
-                            + " keys, which exceeds the memory of kv. Undo longer prefixes one at a time, or set KV_JAVA_OPTIONS=-Xmx8g");
+                            + " keys, which exceeds the memory of kv. Select longer prefixes, one at a time, or set KV_JAVA_OPTIONS=-Xmx8g");
         }
         ByteBuffer bytes = ByteBuffer.wrap(record.toByteArray());
         index.put(record.getKey(), new Stored(record.getOrder(), file.position(), bytes.remaining()));
@@ -68,8 +69,8 @@ final class EarlierState implements Closeable {
     }
 
     /** In byte order, including deleted keys. */
-    Set<ByteString> keys() {
-        return index.keySet();
+    NavigableSet<ByteString> keys() {
+        return index.navigableKeySet();
     }
 
     /** Newest first, including deletes and expired values. Empty for an unknown key. */

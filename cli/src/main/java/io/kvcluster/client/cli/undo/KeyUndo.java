@@ -15,6 +15,7 @@ import io.kvcluster.client.cli.common.Remedies;
 import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.Sibling;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,10 +29,17 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Must</b>: a write is conditional on the version that was compared, so that it cannot replace a concurrent write.
  * After an unknown outcome, it is repeated only if the key is unchanged.
  *
+ * @param clock the cluster's, by which values expire
  * @param undone the differences to undo; empty for a preview
  * @param includeTtl whether to undo keys with a TTL, except for locks
  */
-record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Difference> undone, boolean includeTtl) {
+record KeyUndo(
+        KvClient client,
+        RequestOptions options,
+        Instant time,
+        Clock clock,
+        Set<Difference> undone,
+        boolean includeTtl) {
     private static final Duration MAX_RETRY = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 200;
 
@@ -53,7 +61,7 @@ record KeyUndo(KvClient client, RequestOptions options, Instant time, Set<Differ
             if (current.outcome() instanceof GetOutcome.Failed(String reason, String message, boolean retryable)) {
                 failure = new Failure(reason, message, retryable);
             } else {
-                Instant now = Instant.now();
+                Instant now = clock.instant();
                 Comparison comparison = Comparison.of(earlier, time, current, now, includeTtl);
                 Difference difference = comparison.difference();
                 if (!undone.contains(difference)) {

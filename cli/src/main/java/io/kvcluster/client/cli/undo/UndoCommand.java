@@ -18,9 +18,8 @@ import io.kvcluster.proto.kv.Sibling;
 import io.kvcluster.ring.Ring;
 import java.io.Console;
 import java.io.IOException;
-import java.time.Duration;
+import java.time.Clock;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -47,10 +46,7 @@ import picocli.CommandLine.Parameters;
 public final class UndoCommand implements Callable<Integer> {
     private static final int MAX_KEY_BYTES = 4096;
 
-    /** A recovery point can be this much earlier than the requested time. */
-    private static final Duration POINT_INTERVAL = Duration.ofSeconds(2);
-
-    private record Downloaded(ByteString key, EarlierState records, Instant time, Instant completeUntil) {}
+    private record Downloaded(ByteString key, EarlierState records, Instant time, Instant completeUntil, Clock clock) {}
 
     @Parameters(paramLabel = "KEY", description = "The key, or the prefix if --prefix is set.")
     private String keyText;
@@ -64,9 +60,8 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(
             names = "--time",
             paramLabel = "TIMESTAMP",
-            description =
-                    "Restore the state at " + PastTime.FORMS
-                            + ". Without it or --backup, a deleted key gets its last archived value. A value that existed for less than 2 seconds may not be archived.")
+            description = "Restore the state at " + PastTime.FORMS
+                    + ". Without it or --backup, a deleted key gets the value that was deleted.")
     private @Nullable String timeText;
 
     @Option(
@@ -102,13 +97,15 @@ public final class UndoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ByteString key = key();
-        Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         validate();
-        Instant requested = requestedTime(now);
         try (KvClient client = connection.open();
                 EarlierState earlier = new EarlierState()) {
             Ring ring = client.awaitRing(connection.timeout())
                     .orElseThrow(() -> new IOException(connection.noRing(client)));
+            ArchiveReader reader = new ArchiveReader(client);
+            Clock clock = reader.clock(key, prefix);
+            Instant now = clock.instant();
+            Instant requested = timeText == null ? now : PastTime.parsePast(timeText, now);
             InterruptedUndo interrupted = InterruptedUndo.of(ring.clusterId(), key, prefix);
             Optional<Instant> resumed = timeText == null ? Optional.empty() : interrupted.timeOf(timeText, now);
             resumed.ifPresent(time -> output.err()
@@ -119,8 +116,10 @@ public final class UndoCommand implements Callable<Integer> {
             }
             Downloaded state;
             try {
-                Instant completeUntil = download(client, key, time, earlier);
-                state = new Downloaded(key, earlier, backup == null ? time : completeUntil, completeUntil);
+                ArchiveReader.View view = download(reader, key, time, clock, earlier);
+                view.caveat(Optional.of(time).filter(_ -> timeText != null)).ifPresent(output.err()::println);
+                Instant stateTime = view.exact() ? view.time() : backup == null ? time : view.completeUntil();
+                state = new Downloaded(key, earlier, stateTime, view.completeUntil(), clock);
             } catch (IOException e) {
                 if (confirm && resumed.isEmpty()) {
                     interrupted.finish();
@@ -144,6 +143,9 @@ public final class UndoCommand implements Callable<Integer> {
 
     private void validate() {
         Names.checkBackup("--backup", backup);
+        if (timeText != null) {
+            PastTime.parse(timeText, Instant.now());
+        }
         if (timeText != null && backup != null) {
             throw new IllegalArgumentException("only one of --time and --backup may be set");
         }
@@ -186,6 +188,7 @@ public final class UndoCommand implements Callable<Integer> {
                 client,
                 connection.options(Levels.atLeastQuorum(client.ring())),
                 time,
+                state.clock(),
                 apply ? selected : Set.of(),
                 includeTtl);
         Undo undo = new Undo(keyUndo, state.records(), report);
@@ -210,19 +213,8 @@ public final class UndoCommand implements Callable<Integer> {
         return key;
     }
 
-    private Instant requestedTime(Instant now) {
-        if (timeText == null) {
-            return now.plus(POINT_INTERVAL);
-        }
-        Instant time = PastTime.parse(timeText, now);
-        if (time.isAfter(now) || time.isBefore(Instant.EPOCH)) {
-            throw new IllegalArgumentException(
-                    "--time is '" + timeText + "', but must be between 1970 and now, " + now);
-        }
-        return time;
-    }
-
-    private Instant download(KvClient client, ByteString key, Instant time, EarlierState earlier)
+    private ArchiveReader.View download(
+            ArchiveReader reader, ByteString key, Instant time, Clock clock, EarlierState earlier)
             throws IOException, InterruptedException {
         ReadArchiveRequest query = ReadArchiveRequest.newBuilder()
                 .setKey(key)
@@ -230,9 +222,10 @@ public final class UndoCommand implements Callable<Integer> {
                 .setTimeMillis(time.toEpochMilli())
                 .setBackup(backup == null ? "" : backup)
                 .build();
-        ArchiveReader reader = new ArchiveReader(client);
         try (ProgressLine _ = ProgressLine.start(output.err(), reader::progress)) {
-            return reader.read(query, record -> !wantsLastValue() || hasValue(record), earlier);
+            return wantsLastValue()
+                    ? reader.readLatest(query, clock, UndoCommand::hasValue, earlier)
+                    : reader.read(query, _ -> true, earlier);
         }
     }
 
@@ -283,7 +276,6 @@ public final class UndoCommand implements Callable<Integer> {
         return (prefix ? "no key with the prefix " + name + " had a value" : name + " had no value")
                 + (backup != null
                         ? " in backup " + backup
-                        : " at " + state.time()
-                                + ". Choose a --time before the mistake, and at least 2 seconds after the write");
+                        : " at " + state.time() + ". Choose a --time before the mistake");
     }
 }

@@ -16,6 +16,7 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.kv.Sibling;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,7 +50,7 @@ class KeyUndoTest {
             }
             RequestOptions options = RequestOptions.DEFAULT.within(Duration.ofMinutes(1));
 
-            Comparison result = new KeyUndo(client, options, time, Set.of(Difference.DELETED), true)
+            Comparison result = new KeyUndo(client, options, time, Clock.systemUTC(), Set.of(Difference.DELETED), true)
                     .run(key, List.of(held.build()));
 
             assertThat(cluster.node(0).map()).isEmpty();
@@ -71,7 +72,7 @@ class KeyUndoTest {
                     .setVersion(1)
                     .build();
             RequestOptions options = RequestOptions.DEFAULT.within(Duration.ofMinutes(1));
-            return new KeyUndo(client, options, Instant.now(), Set.of(Difference.DELETED), false)
+            return new KeyUndo(client, options, Instant.now(), Clock.systemUTC(), Set.of(Difference.DELETED), false)
                     .run(ByteString.copyFromUtf8("k"), List.of(earlier))
                     .difference();
         }
