@@ -17,6 +17,7 @@
 #   S:                              Semisync   Q epochs entries
 #   R:[PROPERTY]                    Recovery   part
 #   V:                              Votes      epochs
+#   X:                              Cut        quorum|raft
 # PATH names a sequence of move phases that the model defines.
 # WRITES lists the writes in timestamp order: +E is a put in the cluster East, and -W a delete in West.
 jar=$(realpath "${1:?path of tla2tools.jar}"); want=${2:-.}; cd "$(dirname "$0")" || exit 2
@@ -31,6 +32,7 @@ link="hold remoteFloor asBegun restart unlimitedFeed delivered majority coordina
 semi="fence fenceFirst truncate ownEpoch lastEpoch reach"
 recovery="epochFence refuse mute stopServing neverJoin copyAll unanimous compare lastTerm"
 votes="everySet commitFirst recovery"
+cut="hold majorities leaders latestTerm durable spoilMajority restartSpoils confirmAfter"
 link_config() { # east-replicas west-replicas repair-from fault writes invariants
   local east=(D E F) west=(A B C) top=$((${#5} / 2)) from_west=() deletes=() v IFS=,
   for ((v = 1; v <= top; v++)); do
@@ -47,7 +49,7 @@ one() { # name numbers script minus expected
   case $script in
     T:*) module=Tombstone all=$tomb ;; W:*) module=Watermark all=$mark ;; C:*) module=Change all=$change ;; M:*) module=OwnMove all=$ownmove ;;
     K:*) module=Ownership all=$own ;;  S:*) module=Semisync all=$semi ;; R:*) module=Recovery all=$recovery ;; L:*) module=Link all=$link ;;
-    V:*) module=Votes all=$votes ;;
+    V:*) module=Votes all=$votes ;; X:*) module=Cut all=$cut ;;
   esac
   for r in $all; do [[ $minus == *" $r "* ]] || rules+=", \"$r\""; done
   { printf 'CONSTANTS A = A\n B = B\n C = C\n Rules = {%s}\n' "${rules#, }"
@@ -57,7 +59,7 @@ one() { # name numbers script minus expected
         "$path" "$(sed 's/./&, /g; s/, $//' <<<"$old")" "$(sed 's/./&, /g; s/, $//' <<<"$new")" "$R" "$W" "$r1" "$w1" "$epochs" "$lost"
     fi
     [[ $script == [RW]:* ]] && printf ' D = D\n'
-    [[ $script != [KSCRWLV]:* ]] && printf ' D = D\n Script <- %s\n' "${script#*:}"
+    [[ $script != [KSCRWLVX]:* ]] && printf ' D = D\n Script <- %s\n' "${script#*:}"
     [[ $module == Move ]] && printf ' R = %s\n W = %s\n MaxEpoch = %s\n MaxLost = %s\n Down = {%s}\n' "$R" "$W" "$epochs" "$lost" "$down"
     case $script in
       C:*)    printf 'SPECIFICATION Spec\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoStaleRead NoLoss)" ;;
@@ -71,6 +73,7 @@ one() { # name numbers script minus expected
       S:*)    printf ' None = None\n Q = %s\n MaxEpoch = %s\n MaxLen = %s\nSPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$R" "$W" "$epochs" "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoLoss)" ;;
       R:*)    printf ' Part = "%s"\nSPECIFICATION Spec\nINVARIANTS %s\n' "$R" "$([[ $script == R: ]] && echo NoLoss Sealed NoRevival Stopped BestLog || echo "${script#R:}")" ;;
       V:*)    printf ' MaxEpoch = %s\nSPECIFICATION Spec\nINVARIANT %s\n' "$R" "$([[ $expected == Vacuous ]] && echo Vacuous || echo KnowsLeaders)" ;;
+      X:*)    printf ' D = D\n E = E\n Raft = %s\nSPECIFICATION Spec\nINVARIANT %s\n' "$([[ $R == raft ]] && echo TRUE || echo FALSE)" "$([[ $expected == Vacuous ]] && echo Vacuous || echo Ordered)" ;;
       Live:*) printf 'SPECIFICATION LiveSpec\nPROPERTY Ends\n' ;;
       *)      printf 'SPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || { [[ $minus == *lostGone* ]] && echo NoStaleRead || echo NoStaleRead NoLoss; })" ;;
     esac; } > "$work/$name.cfg"

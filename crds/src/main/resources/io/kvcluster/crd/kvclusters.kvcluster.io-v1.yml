@@ -3,7 +3,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
-    kvcluster.io/revision: "32"
+    kvcluster.io/revision: "33"
   name: kvclusters.kvcluster.io
 spec:
   group: kvcluster.io
@@ -2271,9 +2271,9 @@ spec:
                     description: ID of the cluster whose archive is restored.
                     type: string
                   warning:
-                    description: 'Names other data in the archive that you may want
-                      instead: another cluster of the same name, or the state before
-                      a loss of data.'
+                    description: 'Says if the restored data is no cut, and names other
+                      data in the archive that you may want instead: another cluster
+                      of the same name, or the state before a loss of data.'
                     type: string
                 type: object
               ring:

@@ -70,6 +70,11 @@ public record Restore(Cluster cluster, List<Write> history) {
         return status;
     }
 
+    public static boolean foundNoRecoveryPoint(Cluster cluster) {
+        return phase(cluster).equals("Failed")
+                && Backups.status(cluster).at("/restore/message").asText().contains("there is no recovery point for");
+    }
+
     public static String phase(Cluster cluster) {
         return Backups.status(cluster).at("/restore/phase").asText();
     }

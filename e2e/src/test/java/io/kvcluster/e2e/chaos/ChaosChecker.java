@@ -72,7 +72,7 @@ final class ChaosChecker {
             case FAULTS_OFTEN -> run.length().compareTo(FULL_RUN_LENGTH) >= 0;
             case WATCH_COMPLETE, WATCH_ORDERED, WATCH_NOTHING_INVENTED, WATCH_ENOUGH ->
                 run.watches().isPresent();
-            case TRANSACTIONS, NO_CRASH, BACKUP_EQUAL, SECONDARY_EQUAL ->
+            case TRANSACTIONS, NO_CRASH, BACKUP_EQUAL, BACKUP_CUT, SECONDARY_EQUAL ->
                 run.findings().containsKey(guarantee);
             case SERVICE_RESTORED -> run.recovery().isPresent();
             case SERVICE_DURING_DRILLS -> ran(run, Drill.ALL_DISKS_FULL) && ran(run, Drill.QUORUM_CHANGE);

@@ -3,6 +3,7 @@ package io.kvcluster.e2e.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.client.KvClient;
+import io.kvcluster.e2e.backup.Contents;
 import io.kvcluster.e2e.chaos.Violation.Guarantee;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.Digests;
@@ -24,6 +25,7 @@ import io.kvcluster.proto.ring.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -34,6 +36,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -92,7 +95,12 @@ final class ChaosE2E {
                     CrashWatch crashes = new CrashWatch(cluster)) {
                 Optional<Cluster> secondary = Optional.ofNullable(link).map(Regions::west);
                 secondary.ifPresent(crashes::add);
-                run = mainRun(cluster, kinds, crashes, () -> checkCopies(production, cluster, secondary, crashes));
+                run = mainRun(
+                        cluster,
+                        kinds,
+                        crashes,
+                        () -> checkCopies(production, cluster, secondary, crashes),
+                        time -> production.valuesAt(cluster, time, oneMember(production)));
             }
         }
         System.out.println("chaos: checking " + run.populations().size() + " histories");
@@ -110,7 +118,8 @@ final class ChaosE2E {
             Cluster cluster,
             List<FaultKind> kinds,
             CrashWatch crashes,
-            Supplier<Map<Guarantee, List<String>>> checkCopies)
+            Supplier<Map<Guarantee, List<String>>> checkCopies,
+            Function<Instant, Optional<Map<String, Contents.Value>>> restore)
             throws Exception {
         ClusterHealth health = new ClusterHealth(cluster);
         try (Containers containers = new Containers(cluster);
@@ -123,6 +132,7 @@ final class ChaosE2E {
             ChaosState state = new ChaosState(target, cluster, health, progress, kinds, LENGTH);
             List<String> flaws = new ArrayList<>();
             ChangeLane changes = new ChangeLane(state, kinds, SEED);
+            CutCheck cuts = CutCheck.startingNow();
             runLanes(
                     state,
                     List.of(
@@ -160,6 +170,8 @@ final class ChaosE2E {
             // Before the recovery check, which would replace every value that the faults could have affected.
             progress.print("comparing the backup" + (LINK ? " and the secondary" : "") + " with the store");
             Map<Guarantee, List<String>> findings = new EnumMap<>(checkCopies.get());
+            progress.print("restoring times during the faults");
+            findings.put(Guarantee.BACKUP_CUT, cuts.violations(lasted, populations, restore));
             progress.print("reading and writing every key at every level");
             RecoveryCheck.Result recovery = RecoveryCheck.run(cluster, client, ledger(settled), DataLoss.NONE);
             findings.put(Guarantee.TRANSACTIONS, anomalies);
@@ -272,6 +284,7 @@ final class ChaosE2E {
                         "chaos.without",
                         "chaos.convergence",
                         "chaos.recovery",
+                        "chaos.restores",
                         "chaos.drills",
                         "chaos.watch")
                 .flatMap(name -> Settings.text(name).map(value -> "-De2e." + name + "=" + value).stream())

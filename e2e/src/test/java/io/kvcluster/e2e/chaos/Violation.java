@@ -14,6 +14,7 @@ record Violation(Guarantee guarantee, String message) {
         REPLICAS_EQUAL("all replicas converge"),
         NO_CRASH("no node runs out of memory, or restarts unless the suite killed it"),
         BACKUP_EQUAL("a cluster restored from the backup equals the store"),
+        BACKUP_CUT("a restore that has a write has every write that was acknowledged before that one began"),
         SECONDARY_EQUAL("the linked secondary equals the store"),
         WATCH_COMPLETE("every cache built from watch events equals the store at the end"),
         WATCH_ORDERED("the versions of a key never decrease in a watch"),

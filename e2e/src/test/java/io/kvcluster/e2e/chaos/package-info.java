@@ -11,6 +11,7 @@
  *       {@link io.kvcluster.e2e.cluster.Digests} compares whole partitions.
  *   <li>{@link io.kvcluster.e2e.watch.WatchWorkload} watches all keys from the start, and now compares its caches with the store.
  *   <li>{@link CopyCheck} compares the restored backup, and the secondary if there is a link, with the store.
+ *   <li>{@link CutCheck} compares restores to times during the faults with the histories.
  *   <li>{@link RecoveryCheck} reads and writes every key at every level.
  *   <li>{@link RecoveryDrills} runs each {@link Drill} on each {@link DrillCluster}: {@link DrillFaults} injects the fault, a {@link Ledger} holds
  *       the allowed values, and the recovery check follows.

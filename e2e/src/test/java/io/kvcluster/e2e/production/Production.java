@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kvcluster.client.KvClient;
 import io.kvcluster.e2e.backup.Backups;
 import io.kvcluster.e2e.backup.Bucket;
+import io.kvcluster.e2e.backup.Contents;
 import io.kvcluster.e2e.backup.Restore;
 import io.kvcluster.e2e.cluster.Cluster;
 import io.kvcluster.e2e.cluster.NodeClient;
@@ -17,9 +19,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -127,12 +131,35 @@ public final class Production implements AutoCloseable {
     public Cluster restore(Cluster source, Cluster restored, Spec spec) {
         awaitArchived(source, target.patience());
         restored.apply(backups.restoring(spec, source, Map.of()));
+        awaitEnd(restored);
+        Restore.awaitCompleted(restored);
+        return restored;
+    }
+
+    /** Restores a time into a temporary cluster, and returns its values. Empty if the archive has a gap at that time. */
+    public Optional<Map<String, Contents.Value>> valuesAt(Cluster source, Instant time, Spec spec) {
+        awaitArchived(source, target.patience());
+        Cluster restored = absent(source.name() + "-earlier");
+        try {
+            restored.apply(backups.restoring(spec, source, Map.of("time", time.toString())));
+            awaitEnd(restored);
+            if (Restore.foundNoRecoveryPoint(restored)) {
+                return Optional.empty();
+            }
+            Restore.awaitCompleted(restored);
+            try (KvClient client = restored.connect()) {
+                return Optional.of(Contents.read(client, Duration.ZERO).values());
+            }
+        } finally {
+            backups.destroy(restored);
+        }
+    }
+
+    private static void awaitEnd(Cluster restored) {
         await("the restore of " + restored.name() + " ends")
                 .atMost(RESTORE)
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> Restore.phase(restored), Set.of("Completed", "Failed", "Skipped")::contains);
-        Restore.awaitCompleted(restored);
-        return restored;
     }
 
     @Override
