@@ -229,6 +229,7 @@ public final class FakeCluster implements AutoCloseable {
             Server server = builder.addService(fake.kv)
                     .addService(fake.cluster)
                     .addService(fake.repair)
+                    .addService(new NoBackups())
                     .addService(fake.health())
                     .addService(relay)
                     .directExecutor()

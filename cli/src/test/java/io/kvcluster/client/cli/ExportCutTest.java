@@ -58,7 +58,8 @@ class ExportCutTest {
         inTheMiddleOfAttempts(Integer.MAX_VALUE, this::transfer);
         Kv export = export();
         assertThat(export.code()).as(export.out()).isEqualTo(1);
-        assertThat(export.err()).contains("keys changed", account(true), account(false), "--prefix", "--live");
+        assertThat(export.err())
+                .contains("keys changed", account(true), account(false), "--prefix", "--live", "has no backups");
         assertThat(directory).isEmptyDirectory();
         assertThat(transfers).hasValue(3);
     }

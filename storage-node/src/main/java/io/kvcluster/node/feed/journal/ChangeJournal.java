@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * garbage collector does not trace them. Confined to its loop.
  */
 final class ChangeJournal {
-    /** An entry consists of its position (8 bytes), digest (8), value size (4), partition (2), key size (2) and key.
-     * If the partition has the bit {@link #VERSIONED}, the timestamp (8) and the location (12) follow. */
+    /**
+     * An entry consists of its position (8 bytes), digest (8), value size (4), partition (2), key size (2) and key. If the
+     * value size has the bit {@link #VERSIONED}, the timestamp (8) and the location (12) follow.
+     */
     private static final int HEADER_BYTES = 24;
 
     private static final int VERSION_BYTES = 20;
-    private static final int VERSIONED = 1 << 15;
+    private static final int VERSIONED = 1 << 31;
     private static final int DIGEST_OFFSET = 8;
     private static final int VALUE_BYTES_OFFSET = 16;
     private static final int PARTITION_OFFSET = 20;
@@ -48,11 +50,11 @@ final class ChangeJournal {
         }
 
         int partition() {
-            return bytes.getChar(offset + PARTITION_OFFSET) & ~VERSIONED;
+            return bytes.getChar(offset + PARTITION_OFFSET);
         }
 
         private boolean isVersioned() {
-            return (bytes.getChar(offset + PARTITION_OFFSET) & VERSIONED) != 0;
+            return (bytes.getInt(offset + VALUE_BYTES_OFFSET) & VERSIONED) != 0;
         }
 
         private int size() {
@@ -67,7 +69,7 @@ final class ChangeJournal {
             ChangedKey.Builder report = ChangedKey.newBuilder()
                     .setKey(ByteString.copyFrom(bytes.array(), offset + HEADER_BYTES, keyBytes()))
                     .setDigest(bytes.getLong(offset + DIGEST_OFFSET))
-                    .setValueBytes(bytes.getInt(offset + VALUE_BYTES_OFFSET));
+                    .setValueBytes(bytes.getInt(offset + VALUE_BYTES_OFFSET) & ~VERSIONED);
             if (isVersioned()) {
                 int at = offset + HEADER_BYTES + keyBytes();
                 report.setHlc(bytes.getLong(at));
@@ -140,7 +142,7 @@ final class ChangeJournal {
      * @param at null if the record cannot be read from the log
      */
     long append(int partition, Key key, long digest, int valueBytes, long hlc, FeedReplica.@Nullable Place at) {
-        Chunk chunk = start(partition | VERSIONED, key, digest, valueBytes, VERSION_BYTES);
+        Chunk chunk = start(partition, key, digest, valueBytes | VERSIONED, VERSION_BYTES);
         FeedReplica.Place place = at == null ? NOWHERE : at;
         chunk.bytes.putLong(hlc).putInt(place.segment()).putInt(place.offset()).putInt(place.length());
         return chunk.lastPosition;

@@ -6,8 +6,10 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyRange;
 import io.kvcluster.node.command.Limits;
+import io.kvcluster.node.replica.FeedReplica;
 import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.proto.feed.ChangedKey;
+import io.kvcluster.proto.feed.LogLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -41,7 +43,20 @@ class ChangeJournalTest {
                     .setValueBytes(random.nextInt(1 << 20))
                     .build();
             int partition = random.nextInt(1 << 16);
-            long position = journal.append(partition, key, report.getDigest(), report.getValueBytes());
+            long position;
+            if (random.nextBoolean()) {
+                position = journal.append(partition, key, report.getDigest(), report.getValueBytes());
+            } else {
+                FeedReplica.Place place = new FeedReplica.Place(i, 2 * i, 1 + i);
+                position = journal.append(partition, key, report.getDigest(), report.getValueBytes(), 1 + i, place);
+                report = report.toBuilder()
+                        .setHlc(1 + i)
+                        .setLocation(LogLocation.newBuilder()
+                                .setSegment(i)
+                                .setOffset(2 * i)
+                                .setLength(1 + i))
+                        .build();
+            }
             if (range.contains(key)) {
                 inRange.add(new Change(position, partition, report));
             }
