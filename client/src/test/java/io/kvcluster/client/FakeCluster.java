@@ -46,6 +46,7 @@ public final class FakeCluster implements AutoCloseable {
     private final List<FakeNode> nodes = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private final FakeRelay relay = new FakeRelay(this);
+    private final FakeArchive archive = new FakeArchive();
     private final FakeWatches watches = new FakeWatches();
     private final Map<Integer, String> relocated = new ConcurrentHashMap<>();
     private final int replicationFactor;
@@ -124,6 +125,10 @@ public final class FakeCluster implements AutoCloseable {
 
     public FakeWatches watches() {
         return watches;
+    }
+
+    public FakeArchive archive() {
+        return archive;
     }
 
     /** Makes all nodes report another address for this node, which keeps serving at the old one until it restarts. */
@@ -229,7 +234,7 @@ public final class FakeCluster implements AutoCloseable {
             Server server = builder.addService(fake.kv)
                     .addService(fake.cluster)
                     .addService(fake.repair)
-                    .addService(new NoBackups())
+                    .addService(archive)
                     .addService(fake.health())
                     .addService(relay)
                     .directExecutor()

@@ -165,7 +165,7 @@ final class Recoverability {
             return unmet(
                     SNAPSHOT_PENDING,
                     count + (hasWindow() ? " have no new recovery point yet" : " have no recovery point yet") + detail,
-                    "wait for their snapshots; to speed them up, increase spec.backup.bytesPerSecond");
+                    "wait for their snapshots; if the cluster has much data, increase spec.backup.bytesPerSecond");
         }
         return unmet(
                 "RpoExceeded",

@@ -68,6 +68,11 @@ public final class RestorePlanner {
             warnings.add("the recovery point is no cut: it can lack any write from "
                     + Instant.ofEpochMilli(plan.completeUntilMillis()) + " to "
                     + Instant.ofEpochMilli(plan.newestPoint().endMillis()) + ", and have a later one");
+        } else if (request.hasTimeMillis()
+                && request.getTimeMillis() - plan.newestPoint().endMillis() >= 1_000) {
+            warnings.add("the archive has no recovery point at " + Instant.ofEpochMilli(request.getTimeMillis())
+                    + ", so this is the state at "
+                    + Instant.ofEpochMilli(plan.newestPoint().endMillis()));
         }
         if (points.stream().anyMatch(point -> point.linkLagMillis() > NOTABLE_LAG_MILLIS)) {
             warnings.add("the source lacked the writes of its linked cluster since "
@@ -136,7 +141,7 @@ public final class RestorePlanner {
             throw notFound("cluster " + cluster.layout().clusterId() + " has no completed backup '"
                     + backup + "' in the archive; "
                     + (names.isEmpty()
-                            ? "it has no backups, so restore to a time or to the latest point"
+                            ? "it has no named backups, so choose a time instead"
                             : "use one of " + listed(names))
                     + advice);
         }

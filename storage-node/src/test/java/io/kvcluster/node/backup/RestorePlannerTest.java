@@ -32,7 +32,31 @@ class RestorePlannerTest {
                 .isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | 100999 | ''
+            true  | 105000 | the archive has no recovery point at 1970-01-01T00:01:45Z, so this is the state at 1970-01-01T00:01:40Z
+            false | 100000 | the recovery point is no cut: it can lack any write from 1970-01-01T00:01:39Z to 1970-01-01T00:01:40Z, and have a later one
+            """)
+    void aWarningSaysIfThePlanIsNotTheStateOfTheRequestedSecond(boolean exact, long millis, String warning)
+            throws IOException {
+        archive.put(SNAPSHOT, new ObjectFormat.Writer().finish(new Snapshot(0, "", "", 1, "LastWriterWins", 0, 0)));
+        putLog(101_000, false, List.of(new Chunk.Cut(100_000, 99_000, 0, 0, 0, exact)));
+        putLog(110_000, false, List.of(new Chunk.Cut(109_000, 108_000, 0, 0, 0, exact)));
+
+        PlanRestoreRequest request = PlanRestoreRequest.newBuilder()
+                .setClusterId(LAYOUT.clusterId())
+                .setTimeMillis(millis)
+                .build();
+        assertThat(new RestorePlanner(archive, request).plan(400_000).getWarning())
+                .isEqualTo(warning);
+    }
+
     private void putLog(long millis, boolean clientAuth) throws IOException {
+        putLog(millis, clientAuth, List.of());
+    }
+
+    private void putLog(long millis, boolean clientAuth, List<Chunk.Cut> cuts) throws IOException {
         Chunk chunk = new Chunk(
                 0,
                 "",
@@ -41,9 +65,9 @@ class RestorePlannerTest {
                 0,
                 0,
                 0,
-                List.of(new Chunk.Round(millis, millis, 0, 0, false)),
+                List.of(new Chunk.Round(millis, millis, 0, 0, !cuts.isEmpty())),
                 new Section(0, 0, ""),
-                List.of());
+                cuts);
         archive.put(
                 LAYOUT.log(millis, "store", 1),
                 new ObjectFormat.Writer()

@@ -5,6 +5,7 @@ import io.kvcluster.node.membership.RingDecision;
 import io.kvcluster.proto.backup.PlannedRestore;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.ReplicationDelay;
+import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.RingChange;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class SimOperator {
     private static final long MILLIS = 1_000_000;
     static final String CLUSTER_ID = "00000000-0000-4000-8000-000000000001";
+
+    /** The level of a first ring, if it is not the newest. A cluster has an older one until its upgrade has finished. */
+    static final ScopedValue<ProtocolLevel> LEVEL = ScopedValue.newInstance();
 
     private final SimCluster cluster;
     private final RandomGenerator random;
@@ -107,7 +111,9 @@ final class SimOperator {
                         .setDurability(cluster.setup.fsyncIntervalMillis() == 0 ? "Fsync" : "Periodic")
                         .setFsyncIntervalMillis(cluster.setup.fsyncIntervalMillis())
                         .mergeFrom(site.map(Site::defaults).orElse(Defaults.getDefaultInstance()))
-                        .build());
+                        .build(),
+                false,
+                LEVEL.orElse(ProtocolLevel.NEWEST));
         RingChange.Result made = plan.isPresent()
                 ? RingChange.firstLoading(initial, plan.get().getPlanSha256())
                 : site.flatMap(Site::secondaryOf)

@@ -15,6 +15,7 @@ import io.kvcluster.node.command.ReplicationMode;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.seams.MemoryArchive;
 import io.kvcluster.node.version.Hlc;
+import io.kvcluster.ring.ProtocolLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -128,7 +129,9 @@ class TxnCopyRulesTest {
     @Tag("backup")
     void aClosedTimeGetsNoWriteAfterAllClocksAreSetBack() {
         // Only one machine leads, so the others issue no timestamps of their own.
-        StrongScript strong = StrongScript.singleLeader(3, 2, archiving());
+        // At the newest level, each barrier would move their clocks too.
+        StrongScript strong = ScopedValue.where(SimOperator.LEVEL, ProtocolLevel.OLDEST)
+                .call(() -> StrongScript.singleLeader(3, 2, archiving()));
         strong.runForMillis(20_000);
         long closed = millis(strong.script) - 300;
         List<SimMachine> followers = strong.followers();

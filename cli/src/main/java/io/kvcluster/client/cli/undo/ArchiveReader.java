@@ -42,13 +42,18 @@ final class ArchiveReader {
         /** Empty if it is the state at the requested time, or no time was requested. */
         Optional<String> caveat(Optional<Instant> requested) {
             if (!exact) {
-                return Optional.of("This recovery point is no cut: it can lack any write from " + completeUntil + " to "
+                return Optional.of("The recovery point is no cut: it can lack any write from " + completeUntil + " to "
                         + time + ", and have a later one.");
             }
             return requested
                     .filter(time::isBefore)
                     .map(later ->
-                            "This is the state at " + time + ", the last that the archive has before " + later + ".");
+                            "The archive has no recovery point at " + later + ". Using the state at " + time + ".");
+        }
+
+        /** Whether a fault has left the requested second without a recovery point. */
+        boolean fellBackFrom(Instant requested) {
+            return exact && time.isBefore(requested.truncatedTo(ChronoUnit.SECONDS));
         }
     }
 

@@ -117,6 +117,12 @@ public final class UndoCommand implements Callable<Integer> {
             Downloaded state;
             try {
                 ArchiveReader.View view = download(reader, key, time, clock, earlier);
+                if (timeText != null && confirm && (overwrite || deleteNew) && view.fellBackFrom(time)) {
+                    throw new IOException("the archive has no recovery point at " + time
+                            + ", and the last one before it would also undo the writes since " + view.time()
+                            + ". Nothing was changed. To accept that, set --time " + view.time()
+                            + ", or choose a later time");
+                }
                 view.caveat(Optional.of(time).filter(_ -> timeText != null)).ifPresent(output.err()::println);
                 Instant stateTime = view.exact() ? view.time() : backup == null ? time : view.completeUntil();
                 state = new Downloaded(key, earlier, stateTime, view.completeUntil(), clock);
@@ -276,6 +282,7 @@ public final class UndoCommand implements Callable<Integer> {
         return (prefix ? "no key with the prefix " + name + " had a value" : name + " had no value")
                 + (backup != null
                         ? " in backup " + backup
-                        : " at " + state.time() + ". Choose a --time before the mistake");
+                        : " at " + state.time() + ". Choose another --time"
+                                + (prefix ? "" : ", or omit it to restore the value that was deleted"));
     }
 }
