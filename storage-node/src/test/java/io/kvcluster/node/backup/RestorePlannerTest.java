@@ -41,6 +41,7 @@ class RestorePlannerTest {
     void aWarningSaysIfThePlanIsNotTheStateOfTheRequestedSecond(boolean exact, long millis, String warning)
             throws IOException {
         archive.put(SNAPSHOT, new ObjectFormat.Writer().finish(new Snapshot(0, "", "", 1, "LastWriterWins", 0, 0)));
+        putLog(99_000, false, List.of(new Chunk.Cut(98_000, 97_000, 0, 0, 0, exact)));
         putLog(101_000, false, List.of(new Chunk.Cut(100_000, 99_000, 0, 0, 0, exact)));
         putLog(110_000, false, List.of(new Chunk.Cut(109_000, 108_000, 0, 0, 0, exact)));
 
