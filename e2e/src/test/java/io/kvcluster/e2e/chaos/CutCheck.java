@@ -42,7 +42,7 @@ record CutCheck(Instant start, long startNanos) {
                     .forEach(violation -> violations.add("restore to " + time + ": " + violation)));
             gaps += values.isEmpty() ? 1 : 0;
         }
-        System.out.printf("chaos: %d of %d times were restored, the others are in gaps%n", RESTORES - gaps, RESTORES);
+        System.out.printf("chaos: %d of %d times are in gaps of the archive%n", gaps, RESTORES);
         if (gaps > RESTORES / 2) {
             violations.add(gaps + " of " + RESTORES + " times have no recovery point");
         }
