@@ -121,9 +121,7 @@ final class ExportCommand implements Callable<Integer> {
 
     private int export(ExportFile lines, ExportSelection selection) throws IOException, InterruptedException {
         try (KvClient client = level == Level.LOCAL ? SurvivorConnection.open(connection) : connection.open()) {
-            if (client.awaitRing(connection.timeout()).isEmpty()) {
-                throw new IOException(connection.noRing(client));
-            }
+            connection.requireRing(client);
             ExportSource source = ExportSource.ofCluster(client, connection.options(level), selection);
             Exporter exporter = new Exporter(lines);
             long begin = System.nanoTime();

@@ -128,9 +128,7 @@ final class GetCommand implements Callable<Integer> {
         }
         PastTime.parse(timeText, Instant.now());
         try (KvClient client = connection.open()) {
-            if (client.awaitRing(connection.timeout()).isEmpty()) {
-                throw new IOException(connection.noRing(client));
-            }
+            connection.requireRing(client);
             try (ArchivedValues values = ArchivedValues.ofKey(client, output, name, timeText)) {
                 return printEarlier(name, values.get(name), values.time());
             }

@@ -26,7 +26,7 @@ final class BarrierVotes {
      * Whether no write that begins now can get a timestamp up to the barrier's time.
      *
      * <p><b>Must</b>: a majority of each partition has moved its clock, because every version query meets one of them.
-     * So has each Raft leader, which asks nobody before it issues a timestamp.
+     * So has each Raft leader, which issues timestamps without a version query.
      */
     boolean provesBarrier(Ring ring) {
         return byStore.values().stream().anyMatch(BarrierResponse::getComplete)

@@ -16,7 +16,10 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Extends one partition's chain with the output of a feed, including the replaced states that cuts need, and, if the cluster may have transactions, with its Raft entries. */
+/**
+ * Extends one partition's chain with the output of a feed, including the replaced states that cuts need. If the cluster may
+ * have transactions, it also adds the partition's Raft entries.
+ */
 final class Chain implements RecordFeed.Listener {
     /** A chunk whose records are not compressed yet. */
     record Sealed(

@@ -5,19 +5,6 @@ import java.util.function.Consumer;
 
 /** Delays the acknowledgement of a write that would otherwise break a cut of the backup archive (ADR 65). Thread-safe. */
 public interface WriteBarrier {
-    /** For a node without backups. */
-    WriteBarrier NONE = new WriteBarrier() {
-        @Override
-        public boolean isOpen(int partition) {
-            return true;
-        }
-
-        @Override
-        public void await(int partition, Loop loop, long deadlineNanos, Consumer<Boolean> done) {
-            done.accept(true);
-        }
-    };
-
     /** Whether a write that has just succeeded may be acknowledged at once. */
     boolean isOpen(int partition);
 

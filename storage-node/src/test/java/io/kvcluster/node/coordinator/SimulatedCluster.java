@@ -250,7 +250,7 @@ final class SimulatedCluster {
                             new NoGroups(),
                             TxnLeaders.NONE,
                             new NoLink(),
-                            WriteBarrier.NONE),
+                            new NoBarrier()),
                     new CountingEvents("node-" + number));
             coordination = made;
             requests = new RequestTable(new RequestTable.Setup(context, PARTITIONS, () -> {}));

@@ -188,9 +188,7 @@ public final class BenchCommand implements Callable<Integer> {
         try (KvClient client = KvClient.connect(config.withChannelsPerNode(channels)
                 .withNetworkThreads(networkThreads)
                 .withMaxInFlight(2 * Pace.MAX_IN_FLIGHT))) {
-            if (client.awaitRing(connection.timeout()).isEmpty()) {
-                throw new IOException(connection.noRing(client));
-            }
+            connection.requireRing(client);
             // From outside the pod network, the members never connect.
             var _ = client.awaitConnected(Collections.min(List.of(connection.timeout(), Duration.ofSeconds(5))));
             connection.warnAboutUnknownForwards(client);

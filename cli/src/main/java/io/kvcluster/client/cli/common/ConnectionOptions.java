@@ -156,6 +156,11 @@ public final class ConnectionOptions {
                 : String.join(",", servers().stream().map(Address::toString).toList());
     }
 
+    /** @throws IOException if the client receives no ring within the timeout */
+    public Ring requireRing(KvClient client) throws IOException {
+        return client.awaitRing(timeout()).orElseThrow(() -> new IOException(noRing(client)));
+    }
+
     /** Returns the error message for a client that has not received a ring. */
     public String noRing(KvClient client) {
         return client.accessError()

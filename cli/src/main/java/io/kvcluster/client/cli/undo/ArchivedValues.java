@@ -2,7 +2,6 @@ package io.kvcluster.client.cli.undo;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.client.KvClient;
-import io.kvcluster.client.ValueType;
 import io.kvcluster.client.bulk.ExportGaps;
 import io.kvcluster.client.bulk.ExportSelection;
 import io.kvcluster.client.bulk.ExportSource;
@@ -98,10 +97,8 @@ public final class ArchivedValues implements ExportSource, Closeable {
     }
 
     private static Entry entry(ByteString key, Sibling version, List<Entry> older) {
-        Optional<Instant> expiresAt = Optional.of(version.getExpiresAtMillis())
-                .filter(millis -> millis != 0)
-                .map(Instant::ofEpochMilli);
-        return new Entry(key, version.getValue(), expiresAt, older).as(ValueType.of(version.getValueType()));
+        KeyValue value = KeyValue.of(version);
+        return new Entry(key, value.bytes(), value.expiresAt(), older).as(value.type());
     }
 
     @Override

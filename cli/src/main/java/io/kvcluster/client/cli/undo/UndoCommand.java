@@ -100,8 +100,7 @@ public final class UndoCommand implements Callable<Integer> {
         validate();
         try (KvClient client = connection.open();
                 EarlierState earlier = new EarlierState()) {
-            Ring ring = client.awaitRing(connection.timeout())
-                    .orElseThrow(() -> new IOException(connection.noRing(client)));
+            Ring ring = connection.requireRing(client);
             ArchiveReader reader = new ArchiveReader(client);
             Clock clock = reader.clock(key, prefix);
             Instant now = clock.instant();
