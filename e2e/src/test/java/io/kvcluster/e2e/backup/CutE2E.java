@@ -6,13 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
-import io.kvcluster.client.Address;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.e2e.cluster.Cluster;
-import io.kvcluster.e2e.cluster.CredentialsFiles;
 import io.kvcluster.e2e.production.Production;
 import io.kvcluster.e2e.testbed.Ability;
 import io.kvcluster.e2e.testbed.Scenario;
@@ -63,9 +61,7 @@ final class CutE2E {
         try (Production production = new Production(target, Files.createDirectory(directory.resolve("s3")))) {
             Cluster cluster =
                     production.create("cut", production.spec(Production.MEMORY).with("partitions", 16));
-            use(cluster);
-            Path credentials = CredentialsFiles.write(cluster.admin().orElseThrow(), directory.resolve("admin"));
-            connection.addAll(List.of("--credentials", credentials.toString()));
+            connection.addAll(new Kv(target, directory).connectionTo(cluster));
             AtomicBoolean done = new AtomicBoolean();
             AtomicInteger written = new AtomicInteger();
             Instant time;
@@ -120,7 +116,7 @@ final class CutE2E {
         try (SharedVolume volume = new SharedVolume(target);
                 Backups backups = new Backups(target, volume.location())) {
             Cluster cluster = backups.source("brief", Backups.oneMember(target));
-            use(cluster);
+            connection.addAll(new Kv(target, directory).connectionTo(cluster));
             target.shiftClock(cluster.podNames().getFirst(), ahead);
             try (KvClient client = cluster.connect()) {
                 for (String key : List.of("a/session", "a/balance", "brief")) {
@@ -189,11 +185,6 @@ final class CutE2E {
 
     private static void delete(KvClient client, String key) {
         assertThat(client.delete(ByteString.copyFromUtf8(key), QUORUM)).isInstanceOf(WriteOutcome.Applied.class);
-    }
-
-    private void use(Cluster cluster) {
-        connection.addAll(List.of(
-                "--server", cluster.seeds().stream().map(Address::toString).collect(Collectors.joining(","))));
     }
 
     private JsonNode kv(String... arguments) throws IOException, InterruptedException {

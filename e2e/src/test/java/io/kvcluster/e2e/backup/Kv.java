@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kvcluster.client.Address;
+import io.kvcluster.e2e.cluster.Cluster;
+import io.kvcluster.e2e.cluster.CredentialsFiles;
 import io.kvcluster.e2e.testbed.Target;
+import io.kvcluster.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Runs {@code bin/kv} against a target. */
 record Kv(Target target, Path directory) {
@@ -30,6 +36,18 @@ record Kv(Target target, Path directory) {
                 "--limit",
                 target.patience().toSeconds() + "s"));
         return run(all);
+    }
+
+    /** Returns the options with which a data command reaches the cluster, as its administrator if it requires credentials. */
+    List<String> connectionTo(Cluster cluster) throws IOException {
+        List<String> options = new ArrayList<>(List.of(
+                "--server", cluster.seeds().stream().map(Address::toString).collect(Collectors.joining(","))));
+        Optional<Credentials> required = cluster.requiredCredentials();
+        if (required.isPresent()) {
+            Path credentials = CredentialsFiles.write(required.get(), directory.resolve("admin"));
+            options.addAll(List.of("--credentials", credentials.toString()));
+        }
+        return options;
     }
 
     Process start(List<String> arguments) throws IOException {

@@ -5,14 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.kvcluster.client.Address;
 import io.kvcluster.client.GetOutcome;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.Level;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.e2e.cluster.Cluster;
-import io.kvcluster.e2e.cluster.CredentialsFiles;
 import io.kvcluster.e2e.cluster.NodeClient;
 import io.kvcluster.e2e.cluster.Spec;
 import io.kvcluster.e2e.testbed.Ability;
@@ -30,7 +28,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,9 +62,7 @@ final class UndoE2E {
         try (SharedVolume volume = new SharedVolume(target);
                 Backups backups = new Backups(target, volume.location())) {
             Cluster cluster = backups.source("undone", KEYS > 100_000 ? spec.withOptimizingCompiler() : spec);
-            useCluster(cluster);
-            Path credentials = CredentialsFiles.write(cluster.admin().orElseThrow(), directory.resolve("admin"));
-            connection.addAll(List.of("--credentials", credentials.toString()));
+            connection.addAll(new Kv(target, directory).connectionTo(cluster));
             try (KvClient client = cluster.connect()) {
                 load(client, "other/", KEYS - DELETED);
                 load(client, "user/", DELETED - 4);
@@ -137,7 +132,7 @@ final class UndoE2E {
                 Backups backups = new Backups(target, volume.location())) {
             Cluster cluster =
                     backups.source("undone-siblings", Backups.oneMember(target).with("conflictResolution", "Siblings"));
-            useCluster(cluster);
+            connection.addAll(new Kv(target, directory).connectionTo(cluster));
             try (KvClient client = cluster.connect()) {
                 put(client, "user/1", "first");
                 put(client, "user/1", "second");
@@ -253,11 +248,6 @@ final class UndoE2E {
         return List.of("deleted", "changed", "created", "unchanged").stream()
                 .map(field -> report.required(field).asInt())
                 .toList();
-    }
-
-    private void useCluster(Cluster cluster) {
-        connection.addAll(List.of(
-                "--server", cluster.seeds().stream().map(Address::toString).collect(Collectors.joining(","))));
     }
 
     private JsonNode kv(String... arguments) throws IOException, InterruptedException {
