@@ -10,8 +10,6 @@ import io.kvcluster.client.records.RedisDatabases;
  * @param onlyDatabaseZero whether to omit the keys of the Redis databases 1 to 15
  */
 public record KeySelection(ByteString prefix, boolean onlyDatabaseZero) {
-    public static final int MAX_PREFIX_BYTES = 4096;
-
     public boolean includes(ByteString key) {
         return key.startsWith(prefix) && (!onlyDatabaseZero || RedisDatabases.isInDatabaseZero(key));
     }
@@ -27,7 +25,7 @@ public record KeySelection(ByteString prefix, boolean onlyDatabaseZero) {
             return head;
         }
         ByteString before = head.concat(ByteString.copyFrom(new byte[] {(byte) (last - 1), (byte) 0xff}));
-        return before.substring(0, Math.min(before.size(), MAX_PREFIX_BYTES));
+        return before.substring(0, Math.min(before.size(), RedisDatabases.MAX_KEY_BYTES));
     }
 
     /** Whether all selected keys precede this one. */

@@ -3,6 +3,7 @@ package io.kvcluster.client.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.KeyPage;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.bulk.KeySelection;
 import io.kvcluster.client.bulk.KeyText;
@@ -95,7 +96,7 @@ final class KeysCommand implements Callable<Integer> {
         try (KvClient client = connection.open()) {
             KeyPages pages = new KeyPages(client, selection, connection.timeout());
             while (true) {
-                KeyPages.Page page = pages.after(from, (int) Math.min(PAGE, left));
+                KeyPage page = pages.after(from, (int) Math.min(PAGE, left));
                 page.keys().forEach(each);
                 found |= !page.keys().isEmpty();
                 // --after cannot take the empty name.
@@ -104,7 +105,7 @@ final class KeysCommand implements Callable<Integer> {
                 if (output.out().checkError()) {
                     return ByteString.EMPTY; // KvMain reports the failed write.
                 }
-                if (page.isLast() || left == 0) {
+                if (page.last() || left == 0) {
                     if (!found) {
                         PrefixHint.explainWildcard(output, selection.prefix());
                     }

@@ -3,6 +3,7 @@ package io.kvcluster.client.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.KeyPage;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
@@ -46,7 +47,7 @@ final class PrefixDelete {
         ObjectNode json = Output.object().put("dryRun", true);
         ArrayNode keys = json.putArray("keys");
         long count = 0;
-        for (KeyPages.Page page = page(ByteString.EMPTY); ; page = page(page.next())) {
+        for (KeyPage page = page(ByteString.EMPTY); ; page = page(page.next())) {
             count += page.keys().size();
             for (ByteString key : page.keys()) {
                 if (output.isHumanReadable()) {
@@ -58,7 +59,7 @@ final class PrefixDelete {
             if (output.out().checkError()) {
                 return ExitCode.OK; // KvMain reports the failed write.
             }
-            if (page.isLast()) {
+            if (page.last()) {
                 break;
             }
         }
@@ -77,13 +78,13 @@ final class PrefixDelete {
     /** Returns the exit code. */
     int run() throws IOException {
         Deletes deletes = new Deletes(client, options);
-        for (KeyPages.Page page = page(ByteString.EMPTY); ; page = page(page.next())) {
+        for (KeyPage page = page(ByteString.EMPTY); ; page = page(page.next())) {
             List<CompletableFuture<WriteOutcome>> outcomes =
                     page.keys().stream().map(deletes::delete).toList();
             for (int i = 0; i < outcomes.size(); i++) {
                 count(page.keys().get(i), outcomes.get(i).join());
             }
-            if (page.isLast() || failed + unknown > 0) {
+            if (page.last() || failed + unknown > 0) {
                 break;
             }
         }
@@ -113,7 +114,7 @@ final class PrefixDelete {
         }
     }
 
-    private KeyPages.Page page(ByteString after) throws IOException {
+    private KeyPage page(ByteString after) throws IOException {
         try {
             return new KeyPages(client, selection, options.timeout()).after(after, PAGE);
         } catch (IOException e) {

@@ -80,8 +80,7 @@ final class WatchCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--count is " + count + ", but must be 1 or more, or 0 for no limit");
         }
         ByteString typed = ByteString.copyFrom(Outcomes.bytes(key, base64));
-        KeySelection selection =
-                prefix ? database.selection("KEY", typed) : new KeySelection(database.key("KEY", typed), false);
+        KeySelection selection = database.keyOrPrefix(typed, prefix);
         ByteString target = selection.prefix();
         WatchOptions options = new WatchOptions(target, prefix, list, resume, !keysOnly, connection.timeout());
         WatchPrinter printer = new WatchPrinter(output, database, keysOnly, resume);

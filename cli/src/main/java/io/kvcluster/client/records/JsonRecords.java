@@ -66,10 +66,6 @@ final class JsonRecords implements RecordSource {
             throw members.error(
                     "it is a delete that kv watch printed, but an import only writes. To copy the current values, import the output of kv export");
         }
-        if (known == RecordSchema.REDIS
-                && (options.database().isPresent() || options.ignored().contains("db"))) {
-            database.require(members.peek("db"), members);
-        }
         Entry entry = known.read(members, options, database);
         keysWithoutValues = entry.value().isEmpty() && (first || keysWithoutValues);
         valuesLookEncoded = (first || valuesLookEncoded) && isEncodedText(entry.value());

@@ -237,23 +237,39 @@ enum RecordSchema {
      * @throws IOException if the record cannot be stored
      */
     Entry read(RecordFields members, ReadOptions options, SourceDatabase source) throws IOException {
+        if (this == REDIS) {
+            return readFromDump(members, options, source);
+        }
         members.drop(options.ignored());
         Entry entry = entry(members, options);
-        long ofRecord = this == REDIS ? members.number("db") : 0;
         members.rejectUnknownFields(true);
-        if (this != REDIS && options.database().isEmpty()) {
+        if (options.database().isEmpty()) {
             return entry;
         }
+        source.require(String.valueOf(RedisDatabases.databaseOf(entry.key())), members);
+        return entry.at(keyIn(options.database().getAsInt(), RedisDatabases.nameOf(entry.key()), members));
+    }
+
+    /** A dump has the name of a key and its database in separate fields. */
+    private static Entry readFromDump(RecordFields members, ReadOptions options, SourceDatabase source)
+            throws IOException {
+        if (options.database().isPresent() || options.ignored().contains("db")) {
+            source.require(members.peek("db"), members);
+        }
+        members.drop(options.ignored());
+        Entry entry = REDIS.entry(members, options);
+        long ofRecord = members.number("db");
+        members.rejectUnknownFields(true);
         if (options.database().isEmpty() && (ofRecord < 0 || ofRecord >= RedisDatabases.COUNT)) {
             throw members.error("\"db\" is " + ofRecord + ", but must be from 0 to " + (RedisDatabases.COUNT - 1)
                     + ". Import that database alone, and choose another number with --database");
         }
-        if (this != REDIS) {
-            source.require(String.valueOf(RedisDatabases.databaseOf(entry.key())), members);
-        }
-        ByteString name = this == REDIS ? entry.key() : RedisDatabases.nameOf(entry.key());
+        return entry.at(keyIn(options.database().orElse((int) ofRecord), entry.key(), members));
+    }
+
+    private static ByteString keyIn(int database, ByteString name, RecordFields members) throws IOException {
         try {
-            return entry.at(RedisDatabases.key(options.database().orElse((int) ofRecord), name));
+            return RedisDatabases.key(database, name);
         } catch (IllegalArgumentException reserved) {
             throw members.error(reserved.getMessage());
         }

@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 public final class RedisDatabases {
     public static final int COUNT = 16;
 
+    /** The limit for a key or a prefix, including the prefix of its database. */
+    public static final int MAX_KEY_BYTES = 4096;
+
     /** Stands for the empty name in database 0, because a key has at least one byte. */
     public static final ByteString EMPTY_NAME = ByteString.copyFromUtf8("kvcluster.db.0/");
 

@@ -31,7 +31,6 @@ public final class RedisRecords implements RecordSource {
         void add(ByteString key, String cause);
     }
 
-    private static final int KEY_BYTES = 4096;
     private static final int VALUE_BYTES = 1 << 20;
 
     /** A node stores no later time. */
@@ -115,8 +114,8 @@ public final class RedisRecords implements RecordSource {
 
     private Optional<String> keyProblem(byte[] key) {
         ByteString prefix = RedisDatabases.prefix(target);
-        if (prefix.size() + key.length > KEY_BYTES) {
-            return Optional.of("a name of more than " + (KEY_BYTES - prefix.size()) + " bytes");
+        if (prefix.size() + key.length > RedisDatabases.MAX_KEY_BYTES) {
+            return Optional.of("a name of more than " + (RedisDatabases.MAX_KEY_BYTES - prefix.size()) + " bytes");
         }
         return target == 0 && RedisDatabases.isReservedInDatabaseZero(ByteString.copyFrom(key))
                 ? Optional.of("a name with the reserved prefix of another database")

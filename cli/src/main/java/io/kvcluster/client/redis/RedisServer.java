@@ -183,7 +183,7 @@ public final class RedisServer implements Closeable {
                 && String.valueOf(error.getMessage()).startsWith(prefix);
     }
 
-    /** An orderly close would flush unsent commands, which fails if the server has closed the connection. */
+    /** {@link Connection#close} would flush unsent commands, which fails if the server has closed the connection. */
     @Override
     public void close() throws IOException {
         connection.forceDisconnect();

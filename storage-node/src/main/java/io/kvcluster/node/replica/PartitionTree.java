@@ -151,14 +151,18 @@ final class PartitionTree {
     void reset() {
         ready = false;
         lastScanned = null;
+        resetCounts();
+        fenced.clear();
+        tree = new MerkleTree(2);
+    }
+
+    private void resetCounts() {
         tombstones = 0;
         releasable = 0;
         deleted = 0;
         expiring = 0;
         internal.set(0);
         receiptBytes.set(0);
-        fenced.clear();
-        tree = new MerkleTree(2);
     }
 
     /** Adds up to {@code rows} keys from the store. Returns true when the tree is complete. */
@@ -168,12 +172,7 @@ final class PartitionTree {
         }
         if (lastScanned == null) {
             tree = new MerkleTree(leaves);
-            tombstones = 0;
-            releasable = 0;
-            deleted = 0;
-            expiring = 0;
-            internal.set(0);
-            receiptBytes.set(0);
+            resetCounts();
         }
         switch (store.scan(partition, Optional.ofNullable(lastScanned), rows)) {
             case Scan.Unavailable _ -> reset();

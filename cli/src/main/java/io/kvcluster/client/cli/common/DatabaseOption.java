@@ -9,8 +9,6 @@ import picocli.CommandLine.Option;
 
 /** The option {@code --database}, which turns the names that a user types into keys. */
 public final class DatabaseOption {
-    private static final int MAX_KEY_BYTES = 4096;
-
     @Option(
             names = {"--database", "--db"},
             paramLabel = "N",
@@ -44,6 +42,11 @@ public final class DatabaseOption {
         return new KeySelection(prefix().concat(prefix), database != null && database == 0);
     }
 
+    /** For the argument KEY of a command whose option --prefix makes it a prefix. */
+    public KeySelection keyOrPrefix(ByteString typed, boolean isPrefix) {
+        return isPrefix ? selection("KEY", typed) : new KeySelection(key("KEY", typed), false);
+    }
+
     /** Returns the exclusive start of a listing. An empty name starts at the first key. */
     public ByteString after(ByteString name) {
         return name.isEmpty() ? name : prefix().concat(name);
@@ -59,7 +62,7 @@ public final class DatabaseOption {
     }
 
     private void requireSize(String label, ByteString name, int least) {
-        int most = MAX_KEY_BYTES - prefix().size();
+        int most = RedisDatabases.MAX_KEY_BYTES - prefix().size();
         if (name.size() < least || name.size() > most) {
             throw new IllegalArgumentException(label + " has " + name.size() + " bytes, but must have "
                     + (least == 0 ? "at most " : least + " to ") + most);

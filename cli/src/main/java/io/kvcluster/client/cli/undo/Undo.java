@@ -1,6 +1,7 @@
 package io.kvcluster.client.cli.undo;
 
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.KeyPage;
 import io.kvcluster.client.bulk.KeySelection;
 import io.kvcluster.client.cli.common.KeyPages;
 import io.kvcluster.client.cli.common.Units;
@@ -59,13 +60,13 @@ final class Undo {
     private void startOthers(KeySelection selection, ExecutorService threads) throws IOException, InterruptedException {
         KeyPages pages =
                 new KeyPages(keyUndo.client(), selection, keyUndo.options().timeout());
-        for (KeyPages.Page page = pages.after(ByteString.EMPTY, PAGE); ; page = pages.after(page.next(), PAGE)) {
+        for (KeyPage page = pages.after(ByteString.EMPTY, PAGE); ; page = pages.after(page.next(), PAGE)) {
             for (ByteString key : page.keys()) {
                 if (!earlier.keys().contains(key)) {
                     start(key, threads);
                 }
             }
-            if (page.isLast()) {
+            if (page.last()) {
                 return;
             }
         }

@@ -219,7 +219,7 @@ public final class UndoCommand implements Callable<Integer> {
 
     private KeySelection selection() {
         ByteString name = base64 ? Bytes.base64(keyText, "KEY") : ByteString.copyFromUtf8(keyText);
-        return prefix ? database.selection("KEY", name) : new KeySelection(database.key("KEY", name), false);
+        return database.keyOrPrefix(name, prefix);
     }
 
     private ArchiveReader.View download(
