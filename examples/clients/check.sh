@@ -1,6 +1,6 @@
 #!/bin/sh
 # Generates Python and Go code from kv.proto and runs the examples' tests.
-# With SERVER=host:50051, also runs the examples against that server, with the directory KV_CREDENTIALS if it is set.
+# With SERVER=host:50051, also runs the examples against that server, with KV_CREDENTIALS or KV_PLAINTEXT_TOKEN if set.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 proto=$here/../../proto/src/main/protobuf
@@ -36,10 +36,8 @@ if [ -n "${SERVER:-}" ]; then "$work/python/bin/python" "$here/python/kv.py" "$S
 echo "== Go"
 cd "$here/go"
 GOBIN=$work/bin go install google.golang.org/protobuf/cmd/protoc-gen-go google.golang.org/grpc/cmd/protoc-gen-go-grpc
-package=example.com/kv/kvpb
-options="Mkvcluster/v1/kv.proto=$package,Mkvcluster/v1/ring.proto=$package,module=example.com/kv"
 PATH=$work/bin:$PATH
-protoc "--go_out=$options:." "--go-grpc_out=$options:."
+protoc --go_out=module=kvcluster.io:. --go-grpc_out=module=kvcluster.io:.
 go vet ./...
 go test ./...
 if [ -n "${SERVER:-}" ]; then go run . "$SERVER"; fi

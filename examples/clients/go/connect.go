@@ -17,17 +17,24 @@ import (
 )
 
 // connect returns a connection. With a credentials directory, it uses TLS and the token or client certificate in it.
-func connect(server, directory string) (*grpc.ClientConn, error) {
+func connect(server, directory, token string) (*grpc.ClientConn, error) {
+	if directory != "" && token != "" {
+		return nil, errors.New("KV_CREDENTIALS and KV_PLAINTEXT_TOKEN are both set, but a client has one identity; unset one of them")
+	}
 	if directory == "" {
-		return grpc.NewClient(server, grpc.WithTransportCredentials(insecure.NewCredentials()))
+		options := []grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials())}
+		if token != "" {
+			options = append(options, grpc.WithPerRPCCredentials(plaintextToken(token)))
+		}
+		return grpc.NewClient(server, options...)
 	}
 	config, err := tlsConfig(directory)
 	if err != nil {
 		return nil, fmt.Errorf("cannot use the credentials in %s: %w", directory, err)
 	}
 	options := []grpc.DialOption{grpc.WithTransportCredentials(credentials.NewTLS(config))}
-	if token := filepath.Join(directory, "token"); exists(token) {
-		options = append(options, grpc.WithPerRPCCredentials(tokenFile(token)))
+	if path := filepath.Join(directory, "token"); exists(path) {
+		options = append(options, grpc.WithPerRPCCredentials(tokenFile(path)))
 	}
 	return grpc.NewClient(server, options...)
 }
@@ -76,3 +83,12 @@ func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string
 }
 
 func (tokenFile) RequireTransportSecurity() bool { return true }
+
+// plaintextToken is sent without TLS, as a standalone node expects.
+type plaintextToken string
+
+func (token plaintextToken) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	return map[string]string{"authorization": "Bearer " + string(token)}, nil
+}
+
+func (plaintextToken) RequireTransportSecurity() bool { return false }

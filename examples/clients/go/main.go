@@ -1,13 +1,16 @@
 // A gRPC client that retries writes only when that is safe, runs transactions, and reads and watches a prefix.
 //
 //	make -C ../../.. examples-check   # generates the package kvpb from kv.proto
+//	go run .                          # uses KV_SERVER, or localhost:50051
 //	go run . localhost:50051
 //	go run . localhost:50051 config/  # prints the changes under this prefix
 //
 // For a protected cluster, set KV_CREDENTIALS to a credentials directory, such as one from kv login.
+// For a standalone node with a token, set KV_PLAINTEXT_TOKEN instead.
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -16,88 +19,18 @@ import (
 	"os"
 	"time"
 
-	"google.golang.org/genproto/googleapis/rpc/errdetails"
-	"google.golang.org/grpc/status"
-
 	"example.com/kv/kvpb"
 )
 
-// errOutcomeUnknown means that the write may have been applied, or may still be applied later.
-var errOutcomeUnknown = errors.New("the write may have been applied")
-
-// errorInfo returns the node's error details, or nil if the error came from a library or a proxy.
-func errorInfo(err error) *errdetails.ErrorInfo {
-	for _, detail := range status.Convert(err).Details() {
-		if info, ok := detail.(*errdetails.ErrorInfo); ok && info.Domain == "kvcluster.io" {
-			return info
-		}
+func serverAddress(arguments []string) string {
+	if len(arguments) > 0 {
+		return arguments[0]
 	}
-	return nil
-}
-
-// put returns the version of the write. It retries a write that was definitely not applied. A write with an unknown
-// outcome is retried only if this client is the key's only writer, because the retry could overwrite another client's write.
-func put(ctx context.Context, kv kvpb.KvServiceClient, key, value []byte, onlyWriter bool) (uint64, error) {
-	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		try, cancel := context.WithTimeout(ctx, 5*time.Second)
-		written, err := kv.Put(try, &kvpb.PutRequest{Key: key, Value: value})
-		cancel()
-		if err == nil {
-			return written.Version, nil
-		}
-		info := errorInfo(err)
-		notApplied := info != nil && info.Metadata["mayHaveBeenApplied"] == "false"
-		if notApplied && info.Metadata["retryable"] != "true" {
-			return 0, err
-		}
-		if !notApplied && !onlyWriter {
-			return 0, fmt.Errorf("%w: %w", errOutcomeUnknown, err)
-		}
-		select {
-		case <-ctx.Done():
-			return 0, err
-		case <-time.After(pause):
-		}
-	}
-}
-
-// txn runs a transaction at most once, and returns its results. Every attempt has the same idempotency key.
-func txn(ctx context.Context, kv kvpb.KvServiceClient, operations ...*kvpb.TxnOperation) ([]*kvpb.TxnResult, error) {
-	request := &kvpb.TxnRequest{Operations: operations, IdempotencyKey: rand.Text()}
-	unknown := false
-	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		try, cancel := context.WithTimeout(ctx, 5*time.Second)
-		response, err := kv.Txn(try, request)
-		cancel()
-		details := errorInfo(err).GetMetadata()
-		if err == nil || details["index"] != "" { // an index means that a condition or an operation failed
-			return response.GetResults(), err
-		}
-		notApplied := details["mayHaveBeenApplied"] == "false"
-		if unknown = unknown || !notApplied; unknown { // a later refusal does not undo an earlier attempt
-			err = fmt.Errorf("%w: %w", errOutcomeUnknown, err)
-		}
-		if notApplied && details["retryable"] != "true" {
-			return nil, err
-		}
-		select {
-		case <-ctx.Done():
-			return nil, err
-		case <-time.After(pause):
-		}
-	}
-}
-
-func increment(key string, amount int64) *kvpb.TxnOperation {
-	return &kvpb.TxnOperation{Key: []byte(key), Operation: &kvpb.TxnOperation_Increment{Increment: &kvpb.TxnIncrement{By: &amount}}}
+	return cmp.Or(os.Getenv("KV_SERVER"), "localhost:50051")
 }
 
 func main() {
-	server := "localhost:50051"
-	if len(os.Args) > 1 {
-		server = os.Args[1]
-	}
-	connection, err := connect(server, os.Getenv("KV_CREDENTIALS"))
+	connection, err := connect(serverAddress(os.Args[1:]), os.Getenv("KV_CREDENTIALS"), os.Getenv("KV_PLAINTEXT_TOKEN"))
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -116,35 +49,63 @@ func main() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	version, err := put(ctx, kv, []byte("greeting"), []byte("héllo from Go"), false)
+	for _, show := range []func(context.Context, kvpb.KvServiceClient) error{showPuts, showTransactions, showPrefix} {
+		if err := show(ctx, kv); err != nil {
+			log.Fatal(err)
+		}
+	}
+}
+
+func showPuts(ctx context.Context, kv kvpb.KvServiceClient) error {
+	version, err := put(ctx, kv, "greeting", []byte("héllo from Go"), putOptions{})
 	if err != nil {
-		log.Fatal(err)
+		return err
 	}
 	fmt.Println("version", version)
 	read, err := kv.Get(ctx, &kvpb.GetRequest{Key: []byte("greeting")})
 	if err != nil {
-		log.Fatal(err)
+		return err
 	}
 	fmt.Println(string(read.Value))
-	visits, err := txn(ctx, kv, increment("visits", 1))
+
+	version, err = put(ctx, kv, "session/go", []byte("new"), putOptions{ttlMillis: 60_000, idempotencyKey: rand.Text()})
 	if err != nil {
-		log.Fatal(err)
+		return err
 	}
-	fmt.Printf("visits %s\n", visits[0].Value)
-	moved, err := txn(ctx, kv, increment("account/a", -5), increment("account/b", 5))
+	if _, err := put(ctx, kv, "session/go", []byte("active"), putOptions{ttlMillis: 60_000, ifVersion: &version}); err != nil {
+		return err
+	}
+	_, err = put(ctx, kv, "session/go", []byte("new"), putOptions{ttlMillis: 60_000, ifExists: new(false)})
+	if failed, ok := errors.AsType[conditionError](err); ok {
+		fmt.Println("the session exists, with version", failed.version)
+		return nil
+	}
+	return err
+}
+
+func showTransactions(ctx context.Context, kv kvpb.KvServiceClient) error {
+	visits, err := txn(ctx, kv, "", nil, increment("visits", 1))
 	if err != nil {
-		log.Fatal(err)
+		return err
 	}
-	fmt.Printf("balances %s %s\n", moved[0].Value, moved[1].Value)
-	if err := showPrefix(ctx, kv); err != nil {
-		log.Fatal(err)
+	fmt.Printf("visits %s\n", visits.Results[0].Value)
+	for range 2 {
+		switch charged, err := transfer(ctx, kv, "go-1", "account/a", "account/b", 5); {
+		case err != nil:
+			return err
+		case charged:
+			fmt.Println("payment go-1: charged")
+		default:
+			fmt.Println("payment go-1: already paid")
+		}
 	}
+	return nil
 }
 
 // showPrefix reads a prefix, and then watches it until it sees its own change.
 func showPrefix(ctx context.Context, kv kvpb.KvServiceClient) error {
 	prefix, key := []byte("config/"), "config/go"
-	if _, err := put(ctx, kv, []byte(key), []byte("old"), true); err != nil {
+	if _, err := put(ctx, kv, key, []byte("old"), putOptions{onlyWriter: true}); err != nil {
 		return err
 	}
 	for item, err := range readPrefix(ctx, kv, prefix) {
@@ -159,7 +120,7 @@ func showPrefix(ctx context.Context, kv kvpb.KvServiceClient) error {
 		}
 		fmt.Println(describe(event))
 		if event.GetSynced() != nil {
-			if _, err := put(ctx, kv, []byte(key), []byte("new"), true); err != nil {
+			if _, err := put(ctx, kv, key, []byte("new"), putOptions{onlyWriter: true}); err != nil {
 				return err
 			}
 		} else if item := event.GetPut(); string(item.GetKey()) == key && string(item.Value.Value) == "new" {

@@ -1,14 +1,16 @@
 """A gRPC client that retries writes only when that is safe, runs transactions, and reads and watches a prefix.
 
-    pip install grpcio grpcio-tools grpcio-status
-    python -m grpc_tools.protoc -I proto --python_out=. --grpc_python_out=. kvcluster/v1/kv.proto kvcluster/v1/ring.proto
+    python kv.py                           # uses KV_SERVER, or localhost:50051
     python kv.py localhost:50051
     python kv.py localhost:50051 config/   # prints the changes under this prefix
 
+It needs Python 3.15 and the generated package kvcluster.v1; see "Other languages" in docs/reference/grpc.md.
 For a protected cluster, set KV_CREDENTIALS to a credentials directory, such as one from `kv login`.
+For a standalone node with a token, set KV_PLAINTEXT_TOKEN instead.
 """
 
 import contextlib
+import copy
 import os
 import pathlib
 import random
@@ -16,6 +18,8 @@ import sys
 import threading
 import time
 import uuid
+from collections.abc import Callable, Sequence
+from typing import Any
 
 import grpc
 from google.rpc import error_details_pb2
@@ -27,10 +31,34 @@ class OutcomeUnknown(Exception):
     """The write may have been applied, or may still be applied later."""
 
 
-def connect(server, credentials=None):
+class ConditionFailed(Exception):
+    """Nothing was applied, because the condition at `index` is not met. Its key has `version`, or 0 without a value."""
+
+    def __init__(self, index: int, version: int) -> None:
+        super().__init__(f"condition {index} is not met; its key has version {version}")
+        self.index = index
+        self.version = version
+
+
+class PlaintextToken(grpc.UnaryUnaryClientInterceptor, grpc.UnaryStreamClientInterceptor):
+    """Adds a token to each call. gRPC's own call credentials need TLS."""
+
+    def __init__(self, token: str) -> None:
+        self.header = ("authorization", "Bearer " + token)
+
+    def intercept_unary_unary(self, continuation: Callable[..., Any], details: Any, request: Any) -> Any:
+        return continuation(copy.replace(details, metadata=[*(details.metadata or ()), self.header]), request)
+
+    intercept_unary_stream = intercept_unary_unary
+
+
+def connect(server: str, credentials: str | None = None, plaintext_token: str | None = None) -> grpc.Channel:
     """Returns a channel. With a credentials directory, it uses TLS and the token or client certificate in it."""
+    if credentials and plaintext_token:
+        raise ValueError("KV_CREDENTIALS and KV_PLAINTEXT_TOKEN are both set, but a client has one identity; unset one of them")
     if not credentials:
-        return grpc.insecure_channel(server)
+        channel = grpc.insecure_channel(server)
+        return grpc.intercept_channel(channel, PlaintextToken(plaintext_token)) if plaintext_token else channel
     directory = pathlib.Path(credentials)
 
     def read(name):
@@ -57,47 +85,28 @@ def error_info(error):
     return None
 
 
-def put(kv, key, value, only_writer=False, patience=10.0):
-    """Returns the version of the write.
+def retry[T](write: Callable[..., T], request: object, repeatable: bool, patience: float) -> T:
+    """Retries a write that was definitely not applied. After an unknown outcome, it retries only a repeatable write.
 
-    Retries a write that was definitely not applied. A write with an unknown outcome is retried only if this client is the
-    key's only writer, because the retry could overwrite another client's write.
+    Raises ConditionFailed, OutcomeUnknown, or an RpcError if no attempt of this call was applied.
     """
-    end = time.monotonic() + patience
-    pause = 0.05
-    while True:
-        left = end - time.monotonic()
-        try:
-            return kv.Put(kv_pb2.PutRequest(key=key, value=value), timeout=max(0.001, min(left, 5))).version
-        except grpc.RpcError as error:
-            info = error_info(error)
-            not_applied = info is not None and info.metadata["mayHaveBeenApplied"] == "false"
-            if not_applied and info.metadata["retryable"] != "true":
-                raise
-            if not not_applied and not only_writer:
-                raise OutcomeUnknown(error.details()) from error
-            if time.monotonic() + pause >= end:
-                raise
-        time.sleep(pause)
-        pause = min(2 * pause, 1)
-
-
-def txn(kv, operations, conditions=(), patience=10.0):
-    """Runs a transaction at most once, and returns its results. Every attempt has the same idempotency key."""
-    request = kv_pb2.TxnRequest(conditions=conditions, operations=operations, idempotency_key=str(uuid.uuid4()))
     end = time.monotonic() + patience
     pause = 0.05
     unknown = False
     while True:
         try:
-            return kv.Txn(request, timeout=max(0.001, min(end - time.monotonic(), 5))).results
+            return write(request, timeout=max(0.001, min(end - time.monotonic(), 5)))
         except grpc.RpcError as error:
             info = error_info(error)
-            if info is not None and "index" in info.metadata:  # a condition or an operation failed
+            details = info.metadata if info else {}
+            if info and info.reason == "CONDITION_FAILED":
+                raise ConditionFailed(int(details["index"]), int(details.get("version", 0))) from error
+            if "index" in details:  # an operation of a transaction failed
                 raise
-            not_applied = info is not None and info.metadata["mayHaveBeenApplied"] == "false"
+            not_applied = details.get("mayHaveBeenApplied") == "false"
             unknown = unknown or not not_applied  # a later refusal does not undo an earlier attempt
-            if (not_applied and info.metadata["retryable"] != "true") or time.monotonic() + pause >= end:
+            again = details.get("retryable") == "true" if not_applied else repeatable
+            if not again or time.monotonic() + pause >= end:
                 if unknown:
                     raise OutcomeUnknown(error.details()) from error
                 raise
@@ -105,8 +114,67 @@ def txn(kv, operations, conditions=(), patience=10.0):
         pause = min(2 * pause, 1)
 
 
-def increment(key, amount):
+def put(
+    kv: kv_pb2_grpc.KvServiceStub,
+    key: bytes,
+    value: bytes,
+    *,
+    ttl_millis: int = 0,
+    if_version: int | None = None,
+    if_exists: bool | None = None,
+    idempotency_key: str | None = None,
+    only_writer: bool = False,
+    patience: float = 10.0,
+) -> int:
+    """Returns the version of the write. `if_exists=False` requires that the key has no value.
+
+    With a condition or an idempotency key, the write runs as a transaction, which is safe to retry. Otherwise an unknown
+    outcome is retried only for the key's only writer, because the retry could overwrite another client's write.
+    """
+    conditions = []
+    if if_version is not None:
+        conditions.append(kv_pb2.TxnCondition(key=key, version=if_version))
+    if if_exists is not None:
+        conditions.append(kv_pb2.TxnCondition(key=key, exists=if_exists))
+    if conditions or idempotency_key:
+        write = kv_pb2.TxnOperation(key=key, put=kv_pb2.TxnPut(value=value, ttl_millis=ttl_millis))
+        return txn(kv, [write], conditions, idempotency_key=idempotency_key, patience=patience).version
+    return retry(kv.Put, kv_pb2.PutRequest(key=key, value=value, ttl_millis=ttl_millis), only_writer, patience).version
+
+
+def txn(
+    kv: kv_pb2_grpc.KvServiceStub,
+    operations: Sequence[kv_pb2.TxnOperation],
+    conditions: Sequence[kv_pb2.TxnCondition] = (),
+    *,
+    idempotency_key: str | None = None,
+    patience: float = 10.0,
+) -> kv_pb2.TxnResponse:
+    """Runs a transaction at most once. Every attempt has the same idempotency key, which is random by default.
+
+    A later call with the same key replays the outcome, but only for the idempotency period: 10 minutes by default.
+    """
+    request = kv_pb2.TxnRequest(conditions=conditions, operations=operations, idempotency_key=idempotency_key or str(uuid.uuid4()))
+    return retry(kv.Txn, request, True, patience)
+
+
+def increment(key: bytes, amount: int) -> kv_pb2.TxnOperation:
     return kv_pb2.TxnOperation(key=key, increment=kv_pb2.TxnIncrement(by=amount))
+
+
+def transfer(kv: kv_pb2_grpc.KvServiceStub, payment_id: str, source: bytes, target: bytes, amount: int) -> bool:
+    """Moves an amount once per payment ID. Returns False if an earlier attempt has already moved it.
+
+    The cluster forgets an idempotency key, so the transaction also writes a marker without a TTL, and requires its absence.
+    """
+    marker = f"payments/{payment_id}".encode()
+    unpaid = kv_pb2.TxnCondition(key=marker, exists=False)
+    mark_paid = kv_pb2.TxnOperation(key=marker, put=kv_pb2.TxnPut(value=str(amount).encode()))
+    operations = [increment(source, -amount), increment(target, amount), mark_paid]
+    try:
+        return not txn(kv, operations, [unpaid], idempotency_key=payment_id).replayed
+    except ConditionFailed:
+        return False
 
 
 def read_prefix(kv, prefix):
@@ -174,37 +242,61 @@ def describe(event):
     return f"delete {event.delete.key!r}" if kind == "delete" else kind
 
 
-def follow(server, prefix):
-    with connect(server, os.environ.get("KV_CREDENTIALS")) as channel, contextlib.suppress(KeyboardInterrupt):
-        for event in watch(kv_pb2_grpc.KvServiceStub(channel), prefix):
+def follow(kv: kv_pb2_grpc.KvServiceStub, prefix: bytes) -> None:
+    with contextlib.suppress(KeyboardInterrupt):
+        for event in watch(kv, prefix):
             if not event.HasField("progress"):
                 print(describe(event), flush=True)
 
 
-def main(server):
-    with connect(server, os.environ.get("KV_CREDENTIALS")) as channel:
-        kv = kv_pb2_grpc.KvServiceStub(channel)
-        version = put(kv, b"greeting", "héllo from Python".encode())
-        print("version", version)
-        print(kv.Get(kv_pb2.GetRequest(key=b"greeting"), timeout=5).value.decode())
-        print("visits", int(txn(kv, [increment(b"visits", 1)])[0].value))
-        moved = txn(kv, [increment(b"account/a", -5), increment(b"account/b", 5)])
-        print("balances", [int(result.value) for result in moved])
+def show_writes(kv: kv_pb2_grpc.KvServiceStub) -> None:
+    print("version", put(kv, b"greeting", "héllo from Python".encode()))
+    print(kv.Get(kv_pb2.GetRequest(key=b"greeting"), timeout=5).value.decode())
 
-        put(kv, b"config/python", b"old", only_writer=True)
-        for item in read_prefix(kv, b"config/"):
-            print("read", item.key, item.value.value)
-        with contextlib.closing(watch(kv, b"config/")) as events:
-            for event in events:
-                print(describe(event))
-                if event.HasField("synced"):
-                    put(kv, b"config/python", b"new", only_writer=True)
-                elif event.put.key == b"config/python" and event.put.value.value == b"new":
-                    break
+    version = put(kv, b"session/python", b"new", ttl_millis=60_000, idempotency_key=str(uuid.uuid4()))
+    put(kv, b"session/python", b"active", ttl_millis=60_000, if_version=version)
+    try:
+        put(kv, b"session/python", b"new", ttl_millis=60_000, if_exists=False)
+    except ConditionFailed as failed:
+        print("the session exists, with version", failed.version)
+
+    print("visits", int(txn(kv, [increment(b"visits", 1)]).results[0].value))
+    for _ in range(2):
+        charged = transfer(kv, "python-1", b"account/a", b"account/b", 5)
+        print("payment python-1:", "charged" if charged else "already paid")
+
+
+def show_prefix(kv: kv_pb2_grpc.KvServiceStub) -> None:
+    """Reads a prefix, and then watches it until it sees its own change."""
+    put(kv, b"config/python", b"old", only_writer=True)
+    for item in read_prefix(kv, b"config/"):
+        print("read", item.key, item.value.value)
+    with contextlib.closing(watch(kv, b"config/")) as events:
+        for event in events:
+            print(describe(event))
+            if event.HasField("synced"):
+                put(kv, b"config/python", b"new", only_writer=True)
+            elif event.put.key == b"config/python" and event.put.value.value == b"new":
+                break
+
+
+def server_address(arguments: Sequence[str]) -> str:
+    return arguments[0] if arguments else os.environ.get("KV_SERVER") or "localhost:50051"
+
+
+def main(arguments: Sequence[str]) -> None:
+    try:
+        channel = connect(server_address(arguments), os.environ.get("KV_CREDENTIALS"), os.environ.get("KV_PLAINTEXT_TOKEN"))
+    except ValueError as error:
+        sys.exit(str(error))
+    with channel:
+        kv = kv_pb2_grpc.KvServiceStub(channel)
+        if len(arguments) > 1:
+            follow(kv, arguments[1].encode())
+        else:
+            show_writes(kv)
+            show_prefix(kv)
 
 
 if __name__ == "__main__":
-    if len(sys.argv) > 2:
-        follow(sys.argv[1], sys.argv[2].encode())
-    else:
-        main(sys.argv[1] if len(sys.argv) > 1 else "localhost:50051")
+    main(sys.argv[1:])
