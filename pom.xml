@@ -28,6 +28,7 @@
     <module>storage-node</module>
     <module>operator</module>
     <module>client</module>
+    <module>junit</module>
     <module>cli</module>
     <module>local/kube-api</module>
     <module>local</module>
@@ -101,6 +102,7 @@
     <maven.compiler.release>${java.release}</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <runtime.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</runtime.flags>
+    <skipTests>false</skipTests>
     <!-- Only "make images" and the e2e module download the agent. -->
     <tracing.agent.skip>true</tracing.agent.skip>
     <!-- Only the modules whose tests run build/s3-server download S3Proxy. -->
@@ -319,6 +321,8 @@
         <configuration>
           <argLine>-Xmx1g -XX:+UseSerialGC ${runtime.flags} ${argLine}</argLine>
           <includes><include>**/*IT.java</include><include>**/*E2E.java</include></includes>
+          <!-- Failsafe itself ignores this property. -->
+          <skipTests>${skipTests}</skipTests>
           <excludedGroups>${test.groups.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>

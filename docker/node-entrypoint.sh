@@ -43,6 +43,13 @@ portable="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
 collector=-XX:+UseSerialGC
 [ "$heap" -ge 512 ] &&
     collector="-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxGCPauseMillis=10 -XX:MaxTenuringThreshold=1 -XX:+AlwaysPreTouch"
+# A standalone node is mostly idle, and shares a laptop with other containers, so it takes memory only when it needs it.
+initial=$heap
+if [ -z "${KV_CLUSTER:-}" ] && [ "$#" = 0 ]; then
+    initial=32
+    memory="$memory -XX:-UseTransparentHugePages"
+    collector=${collector% -XX:+AlwaysPreTouch}
+fi
 # The JVM refuses to start with two collectors.
 case "${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
     *+UseSerialGC* | *+UseG1GC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*) collector="" ;;
@@ -51,7 +58,7 @@ esac
 classpath=/app/storage-node.jar:$(printf '%s\n' /app/lib/*.jar | LC_ALL=C sort | paste -sd:)
 echo "event=start memoryLimitMiB=$mib heapMiB=$heap directMiB=$direct metaspaceMiB=$metaspace codeMiB=96 tracing=${agent:+on}"
 # shellcheck disable=SC2086
-exec java "-Xms${heap}m" "-Xmx${heap}m" "-XX:MaxDirectMemorySize=${direct}m" $collector -XX:+ExitOnOutOfMemoryError \
+exec java "-Xms${initial}m" "-Xmx${heap}m" "-XX:MaxDirectMemorySize=${direct}m" $collector -XX:+ExitOnOutOfMemoryError \
     "-XX:MaxMetaspaceSize=${metaspace}m" -XX:ReservedCodeCacheSize=96m \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     $memory $network $compiler -Djava.io.tmpdir=/tmp $portable $agent $cache ${JAVA_OPTS:-} -cp "$classpath" io.kvcluster.node.NodeMain "$@"

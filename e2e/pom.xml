@@ -14,7 +14,6 @@
     <e2e.target>local</e2e.target>
     <test.groups.excluded>chaos | experiment | tier2 | lengthy | timing</test.groups.excluded>
     <!-- "-DskipTests -De2e.skip=false" runs only the scenarios; "-De2e.skip=true" runs everything else. -->
-    <skipTests>false</skipTests>
     <e2e.skip>${skipTests}</e2e.skip>
     <s3proxy.skip>${e2e.skip}</s3proxy.skip>
     <!-- TracingAgentE2E attaches the agent of the images. -->

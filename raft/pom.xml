@@ -11,6 +11,8 @@
   <description>The Raft protocol of one group, without clock, thread, disk or network. Needs the JDK alone.</description>
 
   <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- SourcePatch attaches an agent to the test JVM. -->
     <argLine>${simulation.flags} -XX:+EnableDynamicAgentLoading</argLine>
   </properties>

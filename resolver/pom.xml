@@ -9,4 +9,8 @@
   </parent>
   <artifactId>resolver</artifactId>
   <description>The interface for custom conflict resolvers, and a test kit for implementations.</description>
+  <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
 </project>

@@ -10,9 +10,10 @@
   <artifactId>storage-node</artifactId>
   <description>The storage pod: rpc, coordinator, replica, durable log and index. Knows nothing of Kubernetes.</description>
   <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Lincheck attaches an agent to its process and follows references of the JDK. -->
     <argLine>${simulation.flags} -XX:+EnableDynamicAgentLoading --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED</argLine>
-    <skipTests>false</skipTests>
     <s3proxy.skip>${skipTests}</s3proxy.skip>
   </properties>
   <dependencies>
@@ -80,6 +81,16 @@
   <build>
     <plugins>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
+      <!-- "java -jar" starts a node on any operating system. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest><mainClass>io.kvcluster.node.NodeMain</mainClass><addClasspath>true</addClasspath><classpathPrefix>lib/</classpathPrefix><useUniqueVersions>false</useUniqueVersions></manifest>
+            <manifestEntries><Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access></manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
         <executions>

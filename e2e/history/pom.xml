@@ -10,6 +10,10 @@
   </parent>
   <artifactId>history</artifactId>
   <description>Records operation histories and checks their consistency. Used by the tests of other modules.</description>
+  <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -10,6 +10,10 @@
   </parent>
   <artifactId>example-resolver</artifactId>
   <description>An example conflict resolver that merges two values into the union of their lines.</description>
+  <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>resolver</artifactId><version>${project.version}</version></dependency>
   </dependencies>

@@ -15,11 +15,14 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.kvcluster.security.Credentials;
 import io.kvcluster.security.TlsManagers;
+import io.kvcluster.security.Token;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives each new connection the current TLS settings, and each new call a token. Thread-safe.
  *
- * <p><b>Must</b>: only {@link #secure} attaches the token, so that it is never sent without TLS.
+ * <p><b>Must</b>: only {@link #secure} attaches the token of {@link Credentials}, so that it is never sent without TLS.
  */
 final class ChannelSecurity {
     private static final Logger LOG = LoggerFactory.getLogger(ChannelSecurity.class);
@@ -63,6 +66,13 @@ final class ChannelSecurity {
         } catch (SSLException e) {
             throw new IllegalArgumentException("cannot use the credentials for TLS: " + UNUSABLE, e);
         }
+    }
+
+    /** For a token that the caller has chosen to send without TLS. */
+    static UnaryOperator<NettyChannelBuilder> plaintext(Token token) {
+        Metadata headers = new Metadata();
+        headers.put(AUTHORIZATION, "Bearer " + token.reveal());
+        return channel -> channel.usePlaintext().intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** Returns false, and keeps the previous settings, if the TLS library rejects the credentials. */

@@ -22,5 +22,11 @@ public enum ClientReason {
     /** The request was not sent because the address serves another protocol, such as HTTP or Redis. */
     WRONG_PORT,
     /** The key of a lock has a value without a TTL, so it would never become free. */
-    NOT_A_LOCK
+    NOT_A_LOCK,
+    /** A transaction was not applied because its caller no longer holds a lock that it requires. */
+    LOCK_LOST,
+    /** Other clients kept changing the keys that {@link Kv#transact} had read, until its timeout. */
+    CONFLICT,
+    /** A method of {@link Kv} that returns a string has read bytes that are not valid UTF-8. */
+    NOT_TEXT
 }

@@ -23,7 +23,7 @@ final class ClusterLockStore implements LockStore {
     private final KvClient client;
     private final ClientContext engine;
     private final ByteString key;
-    private final ByteString value;
+    private final LockValue values;
     private final Duration ttl;
     private @Nullable Watch watch;
     /** Whether a list is in progress and has not included the key. */
@@ -33,8 +33,7 @@ final class ClusterLockStore implements LockStore {
         this.client = client;
         this.engine = engine;
         this.key = key;
-        this.value = LockValue.unique(lock.holder());
-
+        this.values = new LockValue(lock.holder());
         this.ttl = lock.ttl();
     }
 
@@ -47,7 +46,8 @@ final class ClusterLockStore implements LockStore {
         ClusterLockStore store = new ClusterLockStore(client, engine, key, options);
         try {
             return switch (new LockAcquisition(store, options, onError).run()) {
-                case LockAcquisition.Result.Held(Lease lease) -> new LockOutcome.Acquired(new KvLock(lease));
+                case LockAcquisition.Result.Held(Lease lease) ->
+                    new LockOutcome.Acquired(new KvLock(key, store.values.current(), lease));
                 case LockAcquisition.Result.NotHeld(LockOutcome outcome) -> outcome;
             };
         } finally {
@@ -59,9 +59,14 @@ final class ClusterLockStore implements LockStore {
 
     @Override
     public ConditionalOutcome put(long ifVersion, long timeoutNanos) throws InterruptedException {
-        return write(
+        ByteString value = values.current();
+        ConditionalOutcome outcome = write(
                 timeoutNanos,
                 timed -> client.putIfAsync(new Condition.Version(ifVersion), key, value, timed.lasting(ttl)));
+        if (ifVersion == 0 && outcome instanceof ConditionalOutcome.Ended(WriteOutcome.Unknown unused)) {
+            values.abandon();
+        }
+        return outcome;
     }
 
     @Override
@@ -93,7 +98,7 @@ final class ClusterLockStore implements LockStore {
 
     private Owner ownerOf(Reading read) {
         return switch (read.outcome()) {
-            case GetOutcome.Found found when found.value().equals(value) -> new Owner.Self(found.version());
+            case GetOutcome.Found found when values.isOwn(found.value()) -> new Owner.Self(found.version());
             case GetOutcome.Found unused -> new Owner.NotSelf(read.expiresAt().isEmpty());
             case GetOutcome.NotFound unused -> new Owner.NotSelf();
             case GetOutcome.Failed failed -> new Owner.Unknown(failed.reason(), failed.message());
@@ -148,7 +153,7 @@ final class ClusterLockStore implements LockStore {
     private boolean isVacancy(WatchEvent event) {
         boolean vacancy = switch (event) {
             case WatchEvent.Put put ->
-                put.value().equals(value) || put.reading().expiresAt().isEmpty();
+                values.isOwn(put.value()) || put.reading().expiresAt().isEmpty();
             case WatchEvent.Delete unused -> true;
             case WatchEvent.Synced unused -> unlisted;
             case WatchEvent.Reset unused -> false;

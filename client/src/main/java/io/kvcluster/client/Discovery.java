@@ -16,6 +16,7 @@ import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
+import io.kvcluster.ring.change.StandaloneRing;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -212,7 +213,7 @@ final class Discovery {
         switch (Ring.of(table)) {
             case RingCheck.Valid(Ring ring) -> {
                 if (isOfThisCluster(ring, node)) {
-                    nodes.update(ring, views, response.getAsked());
+                    nodes.update(ring, views, response.getAsked(), node);
                 }
             }
             case RingCheck.Invalid invalid -> {
@@ -231,6 +232,8 @@ final class Discovery {
         boolean other = nodes.topology()
                 .ring()
                 .filter(known -> !known.clusterId().equals(ring.clusterId()))
+                // A container gets a new store whenever it is recreated without its volume.
+                .filter(known -> !(StandaloneRing.is(known) && StandaloneRing.is(ring)))
                 .isPresent();
         if (other) {
             LOG.warn("{} belongs to another cluster (id {}); ignoring its ring", node, ring.clusterId());

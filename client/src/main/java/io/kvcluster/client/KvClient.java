@@ -3,6 +3,7 @@ package io.kvcluster.client;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.kvcluster.proto.kv.ClusterServiceGrpc;
 import io.kvcluster.proto.kv.FindKeysRequest;
 import io.kvcluster.proto.kv.FindKeysResponse;
@@ -38,10 +39,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one cluster. It is thread-safe, and one instance per process is usually enough. It connects in the
+ * The complete client of one cluster; {@link Kv} is simpler, and enough for most applications. It is thread-safe, and one instance per process is usually enough. It connects in the
  * background; an operation waits for the cluster up to its own timeout.
  *
  * <p>Keys are 1 to 4,096 bytes long, and values at most 1 MiB. Network and server errors, including violations of these
@@ -89,8 +89,9 @@ public final class KvClient implements AutoCloseable {
      */
     public static KvClient connect(KvClientConfig config) {
         return switch (config.credentials().orElse(null)) {
-            case null -> connectWith(config, null);
-            case CredentialSource.Fixed fixed -> connectWith(config, new ChannelSecurity(fixed.credentials()));
+            case null -> connectWith(config, NettyChannelBuilder::usePlaintext);
+            case CredentialSource.PlaintextToken plain -> connectWith(config, ChannelSecurity.plaintext(plain.token()));
+            case CredentialSource.Fixed fixed -> connectWith(config, new ChannelSecurity(fixed.credentials())::secure);
             case CredentialSource.Directory directory ->
                 connectReloading(config, new CredentialFiles(directory.path()), UnaryOperator.identity());
         };
@@ -106,7 +107,7 @@ public final class KvClient implements AutoCloseable {
                 config, new CredentialFiles("memory", () -> credentials.get().files()), UnaryOperator.identity());
     }
 
-    private static KvClient connectWith(KvClientConfig config, @Nullable ChannelSecurity security) {
+    private static KvClient connectWith(KvClientConfig config, UnaryOperator<NettyChannelBuilder> security) {
         NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions(), security);
         return new KvClient(config, connector, connector, CredentialChanges.NONE, System::nanoTime);
     }
@@ -115,7 +116,7 @@ public final class KvClient implements AutoCloseable {
     static KvClient connectReloading(
             KvClientConfig config, CredentialFiles files, UnaryOperator<Connection> interceptor) {
         ChannelSecurity security = new ChannelSecurity(files.credentials());
-        NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions(), security);
+        NettyConnector connector = new NettyConnector(config.networkThreads(), config.sessions(), security::secure);
         CredentialReloader reloader = new CredentialReloader(files, security);
         AutoCloseable network = () -> {
             reloader.close();
@@ -447,6 +448,9 @@ public final class KvClient implements AutoCloseable {
     }
 
     private boolean awaitTopology(Predicate<Topology> condition, Duration timeout) {
+        if (engine.timer().isShutdown()) {
+            return false;
+        }
         long startNanos = engine.nanoTime();
         // An earlier error may be outdated, so only a new one ends the wait.
         engine.discovery().accessError().ifPresent(unused -> engine.discovery().requestRefresh());

@@ -1,13 +1,17 @@
 package io.kvcluster.client;
 
 import io.kvcluster.security.Credentials;
+import io.kvcluster.security.InvalidSecurityFileException;
+import io.kvcluster.security.Token;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a {@link KvClient}. Start with {@link #of}. The constructors and the {@code with} methods throw
+ * The configuration of a {@link KvClient}. Start with {@link #fromEnvironment()} or {@link #of}. The constructors and the {@code with} methods throw
  * {@link IllegalArgumentException} for a value that is out of range.
  *
  * @param seeds 1 to 32 addresses, used for discovery and whenever the nodes' advertised addresses are unreachable
@@ -74,6 +78,32 @@ public record KvClientConfig(
     public static KvClientConfig of(Address... seeds) {
         int threads = networkThreads(Runtime.getRuntime().availableProcessors());
         return new KvClientConfig(List.of(seeds), DEFAULT_PORT, 1, threads, 10_000, true);
+    }
+
+    /**
+     * Returns the default configuration for these environment variables. An empty one counts as unset.
+     *
+     * <ul>
+     *   <li>{@code KV_CREDENTIALS} names a {@linkplain #withCredentials(Path) credentials directory}, such as the mounted
+     *       application Secret.
+     *   <li>{@code KV_PLAINTEXT_TOKEN} has the {@linkplain #withPlaintextToken token of a standalone node} instead.
+     *   <li>{@code KV_SERVER} has one or more addresses, separated by commas. The default is the address in the
+     *       credentials directory, and otherwise {@code localhost:50051}.
+     * </ul>
+     *
+     * @throws IllegalArgumentException if a variable is invalid
+     */
+    public static KvClientConfig fromEnvironment() {
+        return fromEnvironment(System::getenv);
+    }
+
+    /**
+     * Like {@link #fromEnvironment()}, with another source of the variables, such as Spring's {@code Environment}.
+     *
+     * @param variables returns the value of a variable, or null
+     */
+    public static KvClientConfig fromEnvironment(Function<String, @Nullable String> variables) {
+        return new ClientVariables(variables).config();
     }
 
     /**
@@ -152,6 +182,18 @@ public record KvClientConfig(
     /** Returns a copy that connects with TLS and these credentials, which are never reloaded. */
     public KvClientConfig withCredentials(Credentials fixed) {
         return with(new CredentialSource.Fixed(fixed));
+    }
+
+    /**
+     * Returns a copy that sends this token without TLS, as a standalone node expects it. Anyone who can observe the
+     * network can read the token.
+     */
+    public KvClientConfig withPlaintextToken(String token) {
+        try {
+            return with(new CredentialSource.PlaintextToken(Token.parse("the plaintext token", token)));
+        } catch (InvalidSecurityFileException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     private KvClientConfig with(CredentialSource source) {

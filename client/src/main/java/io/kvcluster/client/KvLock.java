@@ -9,14 +9,19 @@ import java.util.concurrent.CompletableFuture;
  * A lock that this process has acquired. A background thread renews its lease until it is closed or lost. The lock is
  * not reentrant and belongs to no thread. Thread-safe.
  *
- * <p>A process can pause between checking {@link #isHeld} and acting. Send the {@link #token} with every request to the
- * protected resource, and let the resource reject tokens below the highest that it has seen.
+ * <p>A process can pause between checking {@link #isHeld} and acting. To protect keys of the same cluster, write
+ * them in a transaction with {@link KvTransaction#requireHeld} or {@link Txn.Builder#ifHeld(KvLock)}. For another
+ * resource, send the {@link #token} with every request, and let it reject tokens below the highest that it has seen.
  */
 public final class KvLock implements AutoCloseable {
+    private final ByteString key;
+    private final ByteString value;
     private final Lease lease;
     private final Thread renewer;
 
-    KvLock(Lease lease) {
+    KvLock(ByteString key, ByteString value, Lease lease) {
+        this.key = key;
+        this.value = value;
         this.lease = lease;
         this.renewer = Thread.ofPlatform().daemon().name("kv-lock-renewal").start(lease::keepAlive);
     }
@@ -24,6 +29,16 @@ public final class KvLock implements AutoCloseable {
     /** Returns the {@link LockOptions#holder holder description} in a value that was read from a lock's key. */
     public static ByteString holderOf(ByteString value) {
         return LockValue.holder(value);
+    }
+
+    /** Returns the lock's key. */
+    public ByteString key() {
+        return key;
+    }
+
+    /** Returns the value that the key has for exactly as long as the cluster grants this lock. Renewals do not change it. */
+    public ByteString value() {
+        return value;
     }
 
     /** Returns the fencing token, which is greater than that of every earlier holder. Renewals do not change it. */

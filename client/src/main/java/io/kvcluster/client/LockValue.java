@@ -2,16 +2,35 @@ package io.kvcluster.client;
 
 import com.google.protobuf.ByteString;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** The value of a lock's key: an ID that is unique to one acquisition, then optionally a space and a description. */
+/** The values that one contender writes to a lock's key: a unique ID, then optionally a space and a description. Thread-safe. */
 final class LockValue {
-    private LockValue() {}
+    private final ByteString id = ByteString.copyFromUtf8(UUID.randomUUID().toString());
+    private final ByteString description;
+    private final AtomicLong abandoned = new AtomicLong();
 
-    static ByteString unique(ByteString holder) {
-        String id = UUID.randomUUID().toString();
-        return holder.isEmpty()
-                ? ByteString.copyFromUtf8(id)
-                : ByteString.copyFromUtf8(id + " ").concat(holder);
+    LockValue(ByteString holder) {
+        this.description =
+                holder.isEmpty() ? holder : ByteString.copyFromUtf8(" ").concat(holder);
+    }
+
+    ByteString current() {
+        long count = abandoned.get();
+        return id.concat(ByteString.copyFromUtf8(count == 0 ? "" : "." + count)).concat(description);
+    }
+
+    /**
+     * <b>Must</b>: call after an unknown outcome of a write that creates the key. That write can still arrive after a later
+     * holder has released the lock, and its value must not satisfy this contender's {@link Txn.Builder#ifHeld}.
+     */
+    void abandon() {
+        abandoned.incrementAndGet();
+    }
+
+    /** Includes the abandoned values. */
+    boolean isOwn(ByteString value) {
+        return value.startsWith(id);
     }
 
     static ByteString holder(ByteString value) {

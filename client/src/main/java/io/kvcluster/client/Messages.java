@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
@@ -205,7 +206,15 @@ final class Messages {
         OutcomeDetails details =
                 new OutcomeDetails(failure.receipt() == CallFailure.Receipt.REPLAYED, failure.expiresAt(), null);
         if (failure.reason().equals(Reason.CONDITION_FAILED.name())) {
-            return details.attachTo(new TxnOutcome.Mismatch(failure.index().orElse(0), failure.version()));
+            int index = failure.index().orElse(0);
+            return details.attachTo(
+                    txn.requiresLock(index)
+                            ? new TxnOutcome.NotApplied(
+                                    ClientReason.LOCK_LOST.name(),
+                                    "the lock is no longer held, because it was released, has expired or was overwritten",
+                                    false,
+                                    OptionalInt.empty())
+                            : new TxnOutcome.Mismatch(index, failure.version()));
         }
         return failure.nothingApplied() || !txn.writes()
                 ? details.attachTo(new TxnOutcome.NotApplied(

@@ -18,7 +18,7 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /** Creates TCP channels that share a few event loops and have gRPC's own retries disabled. */
 final class NettyConnector implements Function<Address, Connection>, AutoCloseable {
@@ -40,13 +40,13 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
     private final boolean sessions;
-    private final @Nullable ChannelSecurity security;
+    private final UnaryOperator<NettyChannelBuilder> security;
     private final EventLoopGroup threads;
     private final Class<? extends Channel> channelType;
 
-    /** @param security null for plaintext */
+    /** @param security chooses between TLS and plaintext, and adds the credentials */
     @SuppressWarnings("deprecation") // The replacements need Netty 4.2, and the application may choose an older gRPC.
-    NettyConnector(int networkThreads, boolean sessions, @Nullable ChannelSecurity security) {
+    NettyConnector(int networkThreads, boolean sessions, UnaryOperator<NettyChannelBuilder> security) {
         this.security = security;
         this.sessions = sessions;
         boolean epoll = Epoll.isAvailable();
@@ -64,7 +64,7 @@ final class NettyConnector implements Function<Address, Connection>, AutoCloseab
     public Connection apply(Address address) {
         EventLoop eventLoop = threads.next();
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target(address));
-        ManagedChannel channel = (security == null ? builder.usePlaintext() : security.secure(builder))
+        ManagedChannel channel = security.apply(builder)
                 .eventLoopGroup(eventLoop)
                 .channelType(channelType, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)

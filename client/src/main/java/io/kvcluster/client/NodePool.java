@@ -3,6 +3,7 @@ package io.kvcluster.client;
 import io.kvcluster.proto.kv.NodeView;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.StandaloneRing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -222,11 +223,12 @@ final class NodePool implements AutoCloseable {
     /**
      * Installs a ring and the members' current addresses, unless the ring is older than the current one. The responding
      * node keeps its previously known address, because the address that it reports for itself may be valid only inside
-     * the cluster.
+     * the cluster. A standalone node has the address at which it was queried.
      */
-    void update(Ring ring, List<NodeView> views, String responder) {
+    void update(Ring ring, List<NodeView> views, String responder, Node queried) {
         Topology before = topology.get();
-        if (ring.epoch() < before.epoch()) {
+        boolean standalone = StandaloneRing.is(ring);
+        if (ring.epoch() < before.epoch() && !standalone) {
             return;
         }
         Map<String, String> addresses = new HashMap<>();
@@ -243,7 +245,7 @@ final class NodePool implements AutoCloseable {
             }
         }
         for (Member member : ring.members()) {
-            Address forward = config.forwards().get(member.getName());
+            Address forward = standalone ? queried.address() : config.forwards().get(member.getName());
             if (forward != null) {
                 addresses.put(member.getStoreId(), forward.toString());
             }

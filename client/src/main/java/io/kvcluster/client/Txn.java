@@ -13,6 +13,8 @@ import io.kvcluster.proto.kv.TxnPut;
 import io.kvcluster.proto.kv.TxnRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Conditions and operations that take effect atomically; see {@link KvClient#txn}. They can use up to 128 keys. A
@@ -21,13 +23,29 @@ import java.time.Instant;
 public final class Txn {
     private final TxnRequest request;
 
-    private Txn(TxnRequest request) {
+    /** The positions of the conditions that stand for a lock. */
+    private final Set<Integer> locks;
+
+    private Txn(TxnRequest request, Set<Integer> locks) {
         this.request = request;
+        this.locks = Set.copyOf(locks);
     }
 
     /** Returns an empty builder. */
     public static Builder builder() {
         return new Builder();
+    }
+
+    /** Returns a builder that starts with the conditions and operations of this transaction. */
+    public Builder toBuilder() {
+        Builder builder = new Builder();
+        builder.request.mergeFrom(request);
+        builder.locks.addAll(locks);
+        return builder;
+    }
+
+    boolean requiresLock(int condition) {
+        return locks.contains(condition);
     }
 
     ByteString firstKey() {
@@ -74,6 +92,7 @@ public final class Txn {
      */
     public static final class Builder {
         private final TxnRequest.Builder request = TxnRequest.newBuilder();
+        private final Set<Integer> locks = new HashSet<>();
 
         private Builder() {}
 
@@ -95,6 +114,20 @@ public final class Txn {
         /** Requires that the key has exactly this value. */
         public Builder ifValue(ByteString key, ByteString value) {
             return add(key, TxnCondition.newBuilder().setValue(value));
+        }
+
+        /**
+         * Requires that the cluster still grants this lock when the transaction commits. Otherwise the outcome is {@link
+         * TxnOutcome.NotApplied}, with the reason {@link ClientReason#LOCK_LOST}.
+         */
+        public Builder ifHeld(KvLock lock) {
+            return ifHeld(lock.key(), lock.value());
+        }
+
+        /** Like {@link #ifHeld(KvLock)}, with the {@link KvLock#key} and {@link KvLock#value} of another process's lock. */
+        public Builder ifHeld(ByteString key, ByteString value) {
+            locks.add(request.getConditionsCount());
+            return ifValue(key, value);
         }
 
         /** Reads the key, including the effect of earlier operations. */
@@ -172,7 +205,7 @@ public final class Txn {
             if (request.getOperationsCount() == 0) {
                 throw new IllegalStateException("the transaction has no operation, but must have at least one");
             }
-            return new Txn(request.build());
+            return new Txn(request.build(), locks);
         }
 
         private Builder ifRequired(ByteString key, boolean hasVersion, long version, boolean exists) {

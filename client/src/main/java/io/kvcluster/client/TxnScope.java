@@ -4,10 +4,13 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,7 @@ public final class TxnScope {
     private final Map<ByteString, Optional<ByteString>> values = new HashMap<>();
     private final Map<ByteString, Long> versions = new LinkedHashMap<>();
     private final Map<ByteString, Consumer<Txn.Builder>> writes = new LinkedHashMap<>();
+    private final Set<KvLock> locks = new LinkedHashSet<>();
     private GetOutcome.@Nullable Failed failedRead;
 
     TxnScope(Function<ByteString, GetOutcome> reader) {
@@ -77,6 +81,11 @@ public final class TxnScope {
         writes.put(key, txn -> txn.delete(key));
     }
 
+    /** Commits only while the cluster grants this lock, as {@link Txn.Builder#ifHeld(KvLock)} does. */
+    public void requireHeld(KvLock lock) {
+        locks.add(lock);
+    }
+
     /** Also set if the function caught the exception. */
     Optional<GetOutcome.Failed> failedRead() {
         return Optional.ofNullable(failedRead);
@@ -85,12 +94,16 @@ public final class TxnScope {
     /** Returns the transaction that validates the reads; empty if there is nothing to send. */
     Optional<Txn> toTxn(boolean withWrites) {
         Txn.Builder txn = Txn.builder();
+        // The first condition that fails is reported, and another run cannot regain a lock.
+        locks.forEach(txn::ifHeld);
         versions.forEach(txn::ifVersion);
         if (withWrites && !writes.isEmpty()) {
             writes.values().forEach(write -> write.accept(txn));
             return Optional.of(txn.build());
         }
         // A transaction needs an operation.
-        return versions.keySet().stream().findFirst().map(key -> txn.get(key).build());
+        return Stream.concat(locks.stream().map(KvLock::key), versions.keySet().stream())
+                .findFirst()
+                .map(key -> txn.get(key).build());
     }
 }

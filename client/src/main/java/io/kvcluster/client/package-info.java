@@ -1,5 +1,6 @@
 /**
- * The Java client of kvcluster. Create a {@link io.kvcluster.client.KvClient} from a {@link
+ * The Java client of kvcluster. Start with {@link io.kvcluster.client.Kv}, whose methods take strings and throw if they
+ * fail. For all options and operations, create a {@link io.kvcluster.client.KvClient} from a {@link
  * io.kvcluster.client.KvClientConfig}, and pass {@link io.kvcluster.client.RequestOptions} with each operation.
  *
  * <p>The client routes each request to a replica of its key and refreshes the ring when a response reports a newer

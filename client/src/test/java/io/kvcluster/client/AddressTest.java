@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,7 +49,7 @@ class AddressTest {
 
     @Test
     void createsChannelForIpv6Address() {
-        try (NettyConnector connector = new NettyConnector(1, false, null)) {
+        try (NettyConnector connector = new NettyConnector(1, false, NettyChannelBuilder::usePlaintext)) {
             ManagedChannel channel = connector.apply(new Address("::1", 80)).channel();
             assertThat(channel.authority()).isEqualTo("[::1]:80");
             channel.shutdownNow();

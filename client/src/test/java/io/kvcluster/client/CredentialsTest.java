@@ -285,7 +285,7 @@ class CredentialsTest {
         CredentialFiles files = new CredentialFiles(directory);
         ChannelSecurity security = new ChannelSecurity(files.credentials());
         CompletableFuture<Boolean> release = new CompletableFuture<>();
-        try (NettyConnector connector = new NettyConnector(1, false, security);
+        try (NettyConnector connector = new NettyConnector(1, false, security::secure);
                 CredentialReloader reloader = new CredentialReloader(files, security)) {
             Connection connection = connector.apply(cluster.seed(0));
             Node node = new Node(cluster.seed(0), List.of(connection), reloader, System::nanoTime);

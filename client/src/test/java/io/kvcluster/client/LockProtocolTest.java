@@ -274,9 +274,9 @@ class LockProtocolTest {
     @Test
     void valuesAreUniqueAndCarryTheHolder() {
         ByteString holder = ByteString.copyFromUtf8("host 1:80");
-        assertThat(LockValue.unique(holder)).isNotEqualTo(LockValue.unique(holder));
-        assertThat(KvLock.holderOf(LockValue.unique(holder))).isEqualTo(holder);
-        assertThat(KvLock.holderOf(LockValue.unique(ByteString.EMPTY))).isEqualTo(ByteString.EMPTY);
+        assertThat(new LockValue(holder).current()).isNotEqualTo(new LockValue(holder).current());
+        assertThat(KvLock.holderOf(new LockValue(holder).current())).isEqualTo(holder);
+        assertThat(KvLock.holderOf(new LockValue(ByteString.EMPTY).current())).isEqualTo(ByteString.EMPTY);
     }
 
     private Lease acquire() {

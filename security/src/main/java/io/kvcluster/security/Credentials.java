@@ -1,5 +1,6 @@
 package io.kvcluster.security;
 
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +29,25 @@ public record Credentials(
 
     private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
 
+    /** The start of an API token, and of a ServiceAccount token. */
+    private static final Pattern TOKEN_TEXT = Pattern.compile("kvt_[\\w-]{43}|eyJ[\\w-]+\\.[\\w-]+\\.[\\w-]+");
+
     public Credentials {
         trust = List.copyOf(trust);
+    }
+
+    /**
+     * Rejects a token in place of a directory, which later error messages would print.
+     *
+     * @param setting the option or variable that has the text
+     */
+    public static Path directory(String setting, String text) {
+        if (TOKEN_TEXT.matcher(text).find()) {
+            throw new IllegalArgumentException(
+                    setting + " must be a directory, but is a token. Put the token into the file " + TOKEN
+                            + " of a directory from kv login --trust-only");
+        }
+        return Path.of(text);
     }
 
     /** @param files the content of the {@link #FILES} that exist; others are ignored */

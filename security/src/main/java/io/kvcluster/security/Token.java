@@ -49,6 +49,11 @@ public final class Token {
         return text;
     }
 
+    /** Whether it has the form of a JSON Web Token, which has three parts and starts with the base64 of <code>{"</code>. */
+    public boolean isJwt() {
+        return text.startsWith("eyJ") && text.indexOf('.') > 0;
+    }
+
     /** Returns the value for {@code tokenSha256} in an access rule. */
     public String sha256() {
         return Hashing.sha256().hashString(text, UTF_8).toString();

@@ -41,7 +41,7 @@ import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.RecoveryProgress;
 import io.kvcluster.node.storage.StoreConfig;
 import io.kvcluster.node.storage.StoreListener;
-import io.kvcluster.node.storage.StoredPartitions;
+import io.kvcluster.node.storage.StoredMembership;
 import io.kvcluster.node.storage.index.IndexFactory;
 import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.telemetry.ConsistencyViolation;
@@ -121,7 +121,12 @@ final class Node {
         // 1. probes and metrics
 
         long startedMillis = environment.clock().wallMillis();
-        int partitions = StoredPartitions.of(environment.disk()).orElse(config.partitions());
+        Optional<StoredMembership> stored = StoredMembership.of(environment.disk());
+        if (stored.isPresent()) {
+            Standalone.requireSameKind(stored.get(), config);
+        }
+        boolean standalone = config.standalone().isPresent();
+        int partitions = stored.map(StoredMembership::partitions).orElse(config.partitions());
         if (partitions != config.partitions()) {
             LOG.warn(
                     "event=partitions asked={} stored={}: using the partition count of the existing store",
@@ -155,15 +160,10 @@ final class Node {
             eventLoops.group().forEach(Tracing::suppressOn);
         }
         ListenAddresses httpAddresses = listenAddresses(config.httpPort(), config.leaderHttpPort());
-        security = seams.isScratch()
-                ? SecurityComponents.of(seams.scratchSecurity().orElseThrow(), environment, metrics.security())
-                : SecurityComponents.load(
-                        config.securityDir(),
-                        environment,
-                        metrics.security(),
-                        health,
-                        () -> HttpServer.startProbesOnly(
-                                httpAddresses.main(), eventLoops, httpBackend, environment.clock(), rpcLimits)::close);
+        security = loadSecurity(
+                seams,
+                () -> HttpServer.startProbesOnly(
+                        httpAddresses.main(), eventLoops, httpBackend, environment.clock(), rpcLimits)::close);
         ClientAuthMarkerWriter.requireProtection(security.volume(), environment.disk(), config.dataDir());
         http = HttpServer.start(
                 httpAddresses,
@@ -271,7 +271,8 @@ final class Node {
                                 scripts,
                                 core.lookups(),
                                 core.clusterState(),
-                                environment.newRandom("resp"))));
+                                environment.newRandom("resp"),
+                                standalone ? core::forgetIdempotencyKeys : () -> {})));
         resp.ifPresent(server -> metrics.registerRedis(server.stats(), scripts));
 
         // 3. start serving peers and the operator
@@ -290,6 +291,29 @@ final class Node {
         Optional<MountedRing> mounted = Optional.ofNullable(config.ringFile())
                 .map(file -> new MountedRing(() -> read(file), core.keeper(), core.ringLoop(), MOUNTED_RING_POLL));
         core.start(mounted.flatMap(MountedRing::read));
+        if (standalone) {
+            // The peer port stays closed, because it would bypass the token.
+            Standalone.publishRing(core, partitions, config.durability());
+        } else {
+            openPeerPort(info, startedMillis, repairs);
+        }
+        mounted.ifPresent(MountedRing::start);
+        security.follow();
+        memory.window().follow(core.loops());
+        core.peerLoop().post(this::awaitClockComparison);
+        LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), peerPort());
+    }
+
+    private SecurityComponents loadSecurity(NodeSeams seams, SecurityComponents.Probes probes) throws IOException {
+        if (seams.isScratch()) {
+            return SecurityComponents.of(seams.scratchSecurity().orElseThrow(), environment, metrics.security());
+        }
+        return config.standalone().isPresent()
+                ? SecurityComponents.of(config.standalone().get(), environment, metrics.security())
+                : SecurityComponents.load(config.securityDir(), environment, metrics.security(), health, probes);
+    }
+
+    private void openPeerPort(NodeInfo info, long startedMillis, RepairService repairs) throws IOException {
         NodeStatusReport status = new NodeStatusReport(
                 info,
                 environment.clock(),
@@ -319,11 +343,6 @@ final class Node {
                                 repairs::startRepair),
                         new BackupService(core.backups())),
                 security.peerPortAudit());
-        mounted.ifPresent(MountedRing::start);
-        security.follow();
-        memory.window().follow(core.loops());
-        core.peerLoop().post(this::awaitClockComparison);
-        LOG.info("event=started httpPort={} clientPort={} peerPort={}", http.port(), clients.port(), transport.port());
     }
 
     private void awaitClockComparison() {
@@ -333,6 +352,8 @@ final class Node {
             clients.healthChanged();
             if (health.warmingUp()) {
                 warmUp();
+            } else if (config.standalone().isPresent()) {
+                LOG.info("event=ready grpcPort={} httpPort={} redisPort={}", clientPort(), httpPort(), redisPort());
             }
         } else {
             core.peerLoop().schedule(CLOCK_POLL.toNanos(), this::awaitClockComparison);
@@ -461,8 +482,9 @@ final class Node {
         return http.port();
     }
 
+    /** Returns 0 if the port is closed. */
     int peerPort() {
-        return transport.port();
+        return config.standalone().isPresent() ? 0 : transport.port();
     }
 
     private final class StoreEvents implements StoreListener {

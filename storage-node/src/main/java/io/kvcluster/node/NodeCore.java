@@ -615,6 +615,16 @@ public final class NodeCore {
         store.close(done);
     }
 
+    /**
+     * Makes the idempotency keys that callers have used so far available again. Only for a ring of one member, and
+     * until the node restarts. Thread-safe.
+     */
+    void forgetIdempotencyKeys() {
+        long now = hlc.current();
+        hlc.advancePast(now);
+        transactions.forgetKeysUpTo(now);
+    }
+
     public Backups backups() {
         return backups;
     }

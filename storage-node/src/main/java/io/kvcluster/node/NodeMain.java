@@ -6,8 +6,10 @@ import io.kvcluster.node.storage.log.StoreException;
 import io.kvcluster.node.telemetry.Logging;
 import io.kvcluster.node.warmup.Training;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.security.Security;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -16,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The entry point of a storage node. Exit codes: 143 graceful shutdown after SIGTERM, 2 invalid settings, 74 disk error, 75 data
  * directory in use, 1 any other startup failure. With {@code --train DIRECTORY}, it runs the {@link Training} instead.
+ *
+ * <p>With {@code --temporary}, a standalone node serves the tests of its parent process. It does not sync its files, and
+ * exits when its standard input is closed, which also happens if the parent is killed.
  */
 public final class NodeMain {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
@@ -34,6 +39,12 @@ public final class NodeMain {
         if (args.length == 2 && args[0].equals("--train")) {
             System.exit(train(Path.of(args[1])));
         }
+        boolean temporary = List.of(args).equals(List.of("--temporary"));
+        if (args.length > 0 && !temporary) {
+            System.err.println("the arguments are " + List.of(args)
+                    + ", but the node takes its settings only from environment variables");
+            System.exit(EXIT_CONFIG);
+        }
         NodeConfig config;
         try {
             config = NodeConfig.from(System.getenv());
@@ -42,8 +53,12 @@ public final class NodeMain {
             System.exit(EXIT_CONFIG);
             return;
         }
+        if (temporary && config.standalone().isEmpty()) {
+            System.err.println("--temporary is only for a standalone node, but KV_CLUSTER is set");
+            System.exit(EXIT_CONFIG);
+        }
         try {
-            run(config);
+            run(config, temporary);
         } catch (StoreException refused) {
             LOG.error("event=start-failed kind={} reason=\"{}\"", refused.kind(), refused.getMessage());
             System.exit(exitCode(refused.kind()));
@@ -89,13 +104,18 @@ public final class NodeMain {
         }
     }
 
-    private static void run(NodeConfig config) throws StoreException, IOException, InterruptedException {
+    private static void run(NodeConfig config, boolean temporary)
+            throws StoreException, IOException, InterruptedException {
         Thread.UncaughtExceptionHandler original = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler(NodeMain::uncaughtDuringStart);
         Optional.ofNullable(config.securityDir()).ifPresent(TlsPreload::start);
         NativeLibraries.epollProblem().ifPresent(problem -> LOG.warn("event=epoll-unavailable reason=\"{}\"", problem));
-        Node node = Node.start(config);
+        Node node = temporary ? new Node(config, NodeSeams.temporary(config)) : Node.start(config);
         Thread.setDefaultUncaughtExceptionHandler(original);
+        if (temporary) {
+            System.in.transferTo(OutputStream.nullOutputStream());
+            Runtime.getRuntime().halt(0);
+        }
         CountDownLatch stopped = new CountDownLatch(1);
         // On SIGTERM the JVM waits for this hook, so the store is marked clean before the process exits.
         Runtime.getRuntime()

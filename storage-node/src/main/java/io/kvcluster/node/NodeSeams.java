@@ -51,6 +51,11 @@ final class NodeSeams {
         return new NodeSeams(new SystemEnvironment(experiment.disk(files), experiment.clock()), experiment, null);
     }
 
+    /** For a node whose data need not survive a crash. */
+    static NodeSeams temporary(NodeConfig config) throws IOException {
+        return new NodeSeams(new SystemEnvironment(FileDisk.scratch(config.dataDir())), null, null);
+    }
+
     SystemEnvironment environment() {
         return environment;
     }

@@ -3,6 +3,7 @@ package io.kvcluster.node;
 import io.kvcluster.node.access.AccessControl;
 import io.kvcluster.node.access.AuditLog;
 import io.kvcluster.node.command.Reason;
+import io.kvcluster.node.config.StandaloneConfig;
 import io.kvcluster.node.peer.GrpcTransport;
 import io.kvcluster.node.peer.PeerPortListener;
 import io.kvcluster.node.rpc.ClientSecurity;
@@ -15,6 +16,7 @@ import io.kvcluster.node.telemetry.SecurityMetrics;
 import io.kvcluster.proto.security.SecurityStatus;
 import io.kvcluster.security.MountedFiles;
 import io.kvcluster.security.SecurityVolume;
+import io.kvcluster.security.Token;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -37,18 +39,29 @@ final class SecurityComponents {
     private final AccessControl access;
 
     private SecurityComponents(
-            NodeSecurity volume, Optional<MountedSecurity> mounted, Environment environment, SecurityMetrics metrics) {
+            NodeSecurity volume,
+            Optional<MountedSecurity> mounted,
+            Optional<Token> onlyToken,
+            Environment environment,
+            SecurityMetrics metrics) {
         this.volume = volume;
         this.mounted = mounted;
         this.loop = environment.newLoop("security", MAILBOX);
         this.audit = AuditLog.start(loop, metrics::rejected);
-        this.access = AccessControl.start(volume, environment, loop, audit);
+        this.access = onlyToken.isPresent()
+                ? AccessControl.requiring(onlyToken.get(), environment, loop, audit)
+                : AccessControl.start(volume, environment, loop, audit);
         volume.listen(metrics::adopted);
     }
 
     /** For a volume that never changes. */
     static SecurityComponents of(NodeSecurity volume, Environment environment, SecurityMetrics metrics) {
-        return new SecurityComponents(volume, Optional.empty(), environment, metrics);
+        return new SecurityComponents(volume, Optional.empty(), Optional.empty(), environment, metrics);
+    }
+
+    /** For a standalone node, which has no certificates. */
+    static SecurityComponents of(StandaloneConfig standalone, Environment environment, SecurityMetrics metrics) {
+        return new SecurityComponents(NodeSecurity.none(), Optional.empty(), standalone.token(), environment, metrics);
     }
 
     /**
@@ -73,6 +86,7 @@ final class SecurityComponents {
         return new SecurityComponents(
                 NodeSecurity.of(first.isPresent() ? first.get() : awaitValid(mounted, health, probes)),
                 Optional.of(mounted),
+                Optional.empty(),
                 environment,
                 metrics);
     }

@@ -48,7 +48,7 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> MAY_IMPORT = new TreeMap<>(Map.ofEntries(
             Map.entry("seams", Set.of()),
             Map.entry("archive", Set.of()),
-            Map.entry("config", Set.of("archive", "backup", "storage", "redis", "formats")),
+            Map.entry("config", Set.of("archive", "backup", "storage", "redis", "formats", "ring")),
             Map.entry("command", Set.of()),
             Map.entry("version", Set.of("command")),
             Map.entry("storage", Set.of("command", "version")),

@@ -38,6 +38,9 @@ final class DeleteCommand implements Callable<Integer> {
     private IdempotencyOption idempotency;
 
     @Mixin
+    private HeldLockOption lock;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -86,16 +89,23 @@ final class DeleteCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "the prefix is empty, but must have at least one byte: it would match every key");
         }
-        if (prefix && (conditionOptions != null || !context.isEmpty() || previous.isWanted() || idempotency.isSet())) {
+        if (prefix
+                && (conditionOptions != null
+                        || lock.isRequired()
+                        || !context.isEmpty()
+                        || previous.isWanted()
+                        || idempotency.isSet())) {
             throw new IllegalArgumentException(
                     "--prefix cannot be combined with --context, --get, --idempotency-key or a condition, which apply to one key");
         }
-        if (previous.isWanted() || (conditionOptions != null && conditionOptions.comparesValue())) {
+        if (lock.isRequired()
+                || previous.isWanted()
+                || (conditionOptions != null && conditionOptions.comparesValue())) {
             Txn txn =
                     previous.begin(name, conditionOptions, base64).delete(name).build();
             try (KvClient client = connection.open()) {
                 TxnOutput printer = new TxnOutput(output, "delete of", name, exitCodes, idempotency);
-                return previous.print(printer, printer.send(client, txn, options));
+                return previous.print(printer, printer.send(client, lock.addTo(txn), options));
             }
         }
         Condition condition = conditionOptions == null ? null : conditionOptions.condition();

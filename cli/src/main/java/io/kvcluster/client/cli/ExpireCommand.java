@@ -52,6 +52,9 @@ final class ExpireCommand implements Callable<Integer> {
     private IdempotencyOption idempotency;
 
     @Mixin
+    private HeldLockOption lock;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -84,8 +87,8 @@ final class ExpireCommand implements Callable<Integer> {
                 persist ? Txn.builder().persist(name) : Txn.builder().expire(name, TtlArgument.checked(spec, ttl));
         TxnOutput printer = new TxnOutput(output, "expiry change of", name, exitCodes, idempotency);
         try (KvClient client = connection.open()) {
-            TxnOutcome outcome =
-                    printer.send(client, txn.build(), replication.applyTo(connection.options(consistency.level())));
+            TxnOutcome outcome = printer.send(
+                    client, lock.addTo(txn.build()), replication.applyTo(connection.options(consistency.level())));
             if (!(outcome instanceof TxnOutcome.Applied applied)) {
                 return printer.printFailure(outcome);
             }

@@ -49,6 +49,9 @@ final class IncrementCommand implements Callable<Integer> {
     private IdempotencyOption idempotency;
 
     @Mixin
+    private HeldLockOption lock;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -85,7 +88,7 @@ final class IncrementCommand implements Callable<Integer> {
         TxnOutput printer = new TxnOutput(output, "increment of", name, exitCodes, idempotency);
         try (KvClient client = connection.open()) {
             TxnOutcome outcome =
-                    printer.send(client, txn, replication.applyTo(connection.options(consistency.level())));
+                    printer.send(client, lock.addTo(txn), replication.applyTo(connection.options(consistency.level())));
             if (!(outcome instanceof TxnOutcome.Applied applied)) {
                 return printer.printFailure(outcome);
             }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "Example: kv local up; kv put greeting hello; kv get greeting",
             "",
             "The server address is taken from --server, then $KV_SERVER, then the files host and port of the credentials, and defaults to localhost:50051.",
-            "A protected cluster also needs --credentials or $KV_CREDENTIALS; see kv login.",
+            "A protected cluster also needs --credentials or $KV_CREDENTIALS; see kv login. For a standalone node, put its token into $KV_PLAINTEXT_TOKEN.",
             "A FILE of - means standard input or output. KEY and VALUE are taken literally, even if they start with @.",
             "A TIME or DURATION consists of numbers with the units w, d, h, m, s and ms in this order, such as 5s, 1h30m or 1.5d.",
             "Exit codes: 0 success, 1 failure, 2 usage error, 3 unknown outcome (a write may have been applied, or kv verify could not finish), 141 the reader of the output has exited.",

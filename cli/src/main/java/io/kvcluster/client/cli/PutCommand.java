@@ -49,6 +49,9 @@ final class PutCommand implements Callable<Integer> {
     private IdempotencyOption idempotency;
 
     @Mixin
+    private HeldLockOption lock;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -109,13 +112,16 @@ final class PutCommand implements Callable<Integer> {
         if (keepTtl && ttl != null) {
             throw new ParameterException(spec.commandLine(), "specify --ttl or --keep-ttl, not both");
         }
-        if (keepTtl || previous.isWanted() || (conditionOptions != null && conditionOptions.comparesValue())) {
+        if (keepTtl
+                || lock.isRequired()
+                || previous.isWanted()
+                || (conditionOptions != null && conditionOptions.comparesValue())) {
             Txn.Builder conditions = previous.begin(name, conditionOptions, base64);
             Txn.Builder txn =
                     keepTtl ? conditions.putKeepingTtl(name, bytes) : conditions.put(name, bytes, options.ttl());
             try (KvClient client = connection.open()) {
                 TxnOutput printer = new TxnOutput(output, "put of", name, exitCodes, idempotency);
-                return previous.print(printer, printer.send(client, txn.build(), options));
+                return previous.print(printer, printer.send(client, lock.addTo(txn.build()), options));
             }
         }
         Condition condition = conditionOptions == null ? null : conditionOptions.condition();

@@ -53,6 +53,9 @@ final class TxnCommand implements Callable<Integer> {
     private IdempotencyOption idempotency;
 
     @Mixin
+    private HeldLockOption lock;
+
+    @Mixin
     private Output output;
 
     @Mixin
@@ -70,7 +73,7 @@ final class TxnCommand implements Callable<Integer> {
         }
         RequestOptions options = replication.applyTo(connection.options(consistency.level()));
         try (KvClient client = connection.open()) {
-            TxnOutcome outcome = client.txn(request.txn(), idempotency.applyToTransaction(options));
+            TxnOutcome outcome = client.txn(lock.addTo(request.txn()), idempotency.applyToTransaction(options));
             if (!(outcome instanceof TxnOutcome.Applied applied)) {
                 return printFailure(request, outcome);
             }

@@ -2,6 +2,7 @@ package io.kvcluster.client.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.kvcluster.client.ClientReason;
 import io.kvcluster.client.KvClient;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.Txn;
@@ -58,6 +59,7 @@ record TxnOutput(
                 error.expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
                 print(outcome, failure, json);
                 yield error.reason().equals(Reason.INTEGER_OUT_OF_RANGE.name())
+                                || error.reason().equals(ClientReason.LOCK_LOST.name())
                         ? exitCodes.negative()
                         : ExitCode.FAILED;
             }

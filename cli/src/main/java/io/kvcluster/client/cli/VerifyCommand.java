@@ -13,13 +13,13 @@ import io.kvcluster.client.bulk.AckFile;
 import io.kvcluster.client.bulk.KeyText;
 import io.kvcluster.client.bulk.Verifier;
 import io.kvcluster.client.cli.common.ConnectionOptions;
-import io.kvcluster.client.cli.common.CredentialDirectory;
 import io.kvcluster.client.cli.common.ExitCode;
 import io.kvcluster.client.cli.common.Output;
 import io.kvcluster.client.cli.common.ProgressLine;
 import io.kvcluster.client.cli.common.Table;
 import io.kvcluster.client.cli.common.Units;
 import io.kvcluster.ring.Ring;
+import io.kvcluster.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,7 +149,7 @@ final class VerifyCommand implements Callable<Integer> {
         KvClientConfig config = KvClientConfig.of(against.toArray(Address[]::new));
         return againstCredentials.isEmpty()
                 ? config
-                : config.withCredentials(CredentialDirectory.path("--against-credentials", againstCredentials));
+                : config.withCredentials(Credentials.directory("--against-credentials", againstCredentials));
     }
 
     private int verify(KvClient client, AckFile file) throws IOException, InterruptedException {

@@ -63,7 +63,33 @@ final class ShellE2E {
                 "${caller[@]}" env > expected
                 "${caller[@]}" KV_FENCING_TOKEN=outer $LOCK shell/environment -- env > actual
                 diff -a expected actual | grep -a '^[<>]' | sort || true
-                """.formatted(locale))).matches("> KV_FENCING_TOKEN=\\d+\n> KV_LOCK_\\w+=1\n");
+                """.formatted(locale)))
+                .hasLineCount(4)
+                .containsPattern("> KV_FENCING_TOKEN=\\d+\n")
+                .containsPattern("> KV_LOCK_\\w+=1\n")
+                .containsPattern("> KV_LOCK_VALUE=[-0-9a-f.]+\n")
+                .contains("> KV_LOCK_KEY=shell/environment\n");
+    }
+
+    @Test
+    void writesWithIfHeldApplyOnlyUntilTheLockIsLost() throws Exception {
+        assertThat(run("""
+                echo '{"operations": [{"type": "INCREMENT", "key": "shell/n", "by": 10}]}' > txn.json
+                cat > job <<'EOF'
+                writes() {
+                    for command in "put shell/n $1" "increment shell/n" "txn txn.json" "expire shell/n --ttl 1h" "delete $2"; do
+                        kv $command --db 3 --if-held --detailed-exit-codes --timeout 1m > /dev/null 2> error; echo -n "$? "
+                    done
+                }
+                writes 100 shell/other
+                kv delete shell/held --db 3 > /dev/null
+                writes 200 shell/n
+                grep -o LOCK_LOST error
+                EOF
+                $LOCK --db 3 --ttl 1h --holder 'a b' shell/held -- bash job
+                kv get shell/n --db 3; echo
+                kv put shell/n 1 --if-held || true
+                """)).contains("0 0 0 0 0 4 4 4 4 4 LOCK_LOST\n111", "--if-held needs $KV_LOCK_KEY");
     }
 
     @Test

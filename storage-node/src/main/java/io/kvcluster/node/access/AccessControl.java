@@ -3,6 +3,7 @@ package io.kvcluster.node.access;
 import io.kvcluster.node.seams.Environment;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.security.NodeSecurity;
+import io.kvcluster.security.Token;
 import java.util.function.Consumer;
 
 /** Authenticates the callers of the client ports. Thread-safe. */
@@ -25,13 +26,23 @@ public interface AccessControl {
         if (security.current().isEmpty()) {
             return NONE;
         }
-        Authenticator authenticator = new Authenticator(
-                security.current().orElseThrow(),
+        Policy first = new Policy(security.current().orElseThrow(), environment.clock());
+        Authenticator authenticator = authenticator(first, environment, loop, audit);
+        security.listen(authenticator::adopt);
+        return authenticator;
+    }
+
+    /** For a standalone node, which admits the holders of one token. */
+    static AccessControl requiring(Token token, Environment environment, Loop loop, AuditLog audit) {
+        return authenticator(Policy.standalone(token, environment.clock()), environment, loop, audit);
+    }
+
+    private static Authenticator authenticator(Policy first, Environment environment, Loop loop, AuditLog audit) {
+        return new Authenticator(
+                first,
                 environment.newWorker("token-verifier", 1, TokenVerifier.QUEUED_TOKENS),
                 environment.clock(),
                 loop,
                 audit);
-        security.listen(authenticator::adopt);
-        return authenticator;
     }
 }

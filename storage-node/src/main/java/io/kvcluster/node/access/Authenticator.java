@@ -9,7 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Creates the callers of a node with a security volume, and rechecks their open streams. Thread-safe. */
+/** Creates the callers of a node that has a policy, and rechecks their open streams. Thread-safe. */
 final class Authenticator implements AccessControl {
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -33,8 +33,8 @@ final class Authenticator implements AccessControl {
     private volatile Policy policy;
     private boolean rechecking;
 
-    Authenticator(SecurityVolume first, Environment.Worker worker, Clock clock, Loop loop, AuditLog audit) {
-        this.policy = new Policy(first, clock);
+    Authenticator(Policy first, Environment.Worker worker, Clock clock, Loop loop, AuditLog audit) {
+        this.policy = first;
         this.verifier = new TokenVerifier(worker, clock);
         this.clock = clock;
         this.loop = loop;

@@ -5,7 +5,6 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.security.Certificates;
-import io.kvcluster.security.SecurityVolume;
 import io.kvcluster.security.TlsNames;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -22,14 +21,20 @@ final class ClientCertificates {
     private static final int MAX_CHAIN_LENGTH = 10;
     private static final String CLIENT_AUTHENTICATION = "1.3.6.1.5.5.7.3.2";
 
-    private final SecurityVolume volume;
+    private final List<X509Certificate> nodeCas;
+    private final List<X509Certificate> clientCas;
     private final Function<String, @Nullable Grants> rules;
     private final Clock clock;
     private final Cache<List<X509Certificate>, Principal> results;
 
     /** @param rules returns the grants of an identity */
-    ClientCertificates(SecurityVolume volume, Function<String, @Nullable Grants> rules, Clock clock) {
-        this.volume = volume;
+    ClientCertificates(
+            List<X509Certificate> nodeCas,
+            List<X509Certificate> clientCas,
+            Function<String, @Nullable Grants> rules,
+            Clock clock) {
+        this.nodeCas = nodeCas;
+        this.clientCas = clientCas;
         this.rules = rules;
         this.clock = clock;
         this.results = CacheBuilder.newBuilder()
@@ -65,10 +70,10 @@ final class ClientCertificates {
             return rejected("is valid only from " + Certificates.notBefore(leaf) + " to " + Certificates.notAfter(leaf)
                     + "; renew it");
         }
-        if (Certificates.dnsNames(leaf).contains(TlsNames.NODE) && Certificates.isTrusted(chain, volume.trust(), now)) {
+        if (Certificates.dnsNames(leaf).contains(TlsNames.NODE) && Certificates.isTrusted(chain, nodeCas, now)) {
             return new Principal.Known("node", Grants.RELAY, expiry(chain));
         }
-        Optional<List<X509Certificate>> trusted = Certificates.trustedChain(chain, volume.clientCas(), now);
+        Optional<List<X509Certificate>> trusted = Certificates.trustedChain(chain, clientCas, now);
         if (trusted.isEmpty()) {
             return rejected(
                     "was not issued by a CA in spec.security.clientCa, or was sent without a valid intermediate CA");

@@ -61,8 +61,7 @@ sealed interface Credential {
 
     private static Credential ofToken(String text) throws InvalidSecurityFileException {
         Token token = Token.parse("the header", text);
-        // A JSON Web Token has three parts, and starts with the base64 of '{"'.
-        return token.reveal().startsWith("eyJ") && token.reveal().indexOf('.') > 0
+        return token.isJwt()
                 ? new UnverifiedToken(
                         token,
                         "the ServiceAccount token could not be verified, because the node was overloaded; try again")

@@ -4,12 +4,17 @@ import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.proto.security.AccessRule;
 import io.kvcluster.proto.security.ClientAuthMode;
+import io.kvcluster.proto.security.Permission;
+import io.kvcluster.proto.security.SecuritySettings;
 import io.kvcluster.security.SecurityVolume;
+import io.kvcluster.security.Token;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The mode and the access rules of one security volume. Thread-safe. */
+/** The mode and the access rules of one security volume, or of a standalone node. Thread-safe. */
 final class Policy {
     static final String CERTIFICATE = "certificate:";
     private static final String USER = "user:";
@@ -23,6 +28,10 @@ final class Policy {
     private static final Principal WITHDRAWN_KEY = new Principal.Unknown(
             "the ServiceAccount token's signing key or issuer is no longer trusted; use a new token");
 
+    private static final Principal NOT_THE_TOKEN = new Principal.Unknown(
+            "this standalone node requires the token in its variable KV_TOKEN; send it as 'Authorization: Bearer TOKEN' or as the Redis password (kv and the Java client: set KV_PLAINTEXT_TOKEN)");
+
+    private final boolean standalone;
     private final ClientAuthMode mode;
     private final boolean allowsPlaintextTokens;
     private final Map<String, Grants> grantsByIdentity = new HashMap<>();
@@ -31,11 +40,34 @@ final class Policy {
     private final ClientCertificates certificates;
 
     Policy(SecurityVolume volume, Clock clock) {
-        mode = volume.settings().getClientAuth();
-        allowsPlaintextTokens = volume.settings().getAllowPlaintextTokens();
-        volume.settings().getAccessList().forEach(this::add);
-        signingKeys = new SigningKeys(volume.settings().getServiceAccounts());
-        certificates = new ClientCertificates(volume, grantsByIdentity::get, clock);
+        this(false, volume.settings(), volume.trust(), volume.clientCas(), clock);
+    }
+
+    private Policy(
+            boolean standalone,
+            SecuritySettings settings,
+            List<X509Certificate> nodeCas,
+            List<X509Certificate> clientCas,
+            Clock clock) {
+        this.standalone = standalone;
+        mode = settings.getClientAuth();
+        allowsPlaintextTokens = settings.getAllowPlaintextTokens();
+        settings.getAccessList().forEach(this::add);
+        signingKeys = new SigningKeys(settings.getServiceAccounts());
+        certificates = new ClientCertificates(nodeCas, clientCas, grantsByIdentity::get, clock);
+    }
+
+    /** Gives one token every permission, without TLS. */
+    static Policy standalone(Token token, Clock clock) {
+        SecuritySettings settings = SecuritySettings.newBuilder()
+                .setClientAuth(ClientAuthMode.REQUIRED)
+                .setAllowPlaintextTokens(true)
+                .addAccess(AccessRule.newBuilder()
+                        .setUser("admin")
+                        .addTokenSha256(token.sha256())
+                        .addAllow(Permission.ADMIN))
+                .build();
+        return new Policy(true, settings, List.of(), List.of(), clock);
     }
 
     private void add(AccessRule rule) {
@@ -73,6 +105,11 @@ final class Policy {
         if (!acceptsTransport(tls)) {
             return PLAINTEXT;
         }
+        Principal principal = identify(credential);
+        return standalone && principal instanceof Principal.Unknown ? NOT_THE_TOKEN : principal;
+    }
+
+    private Principal identify(Credential credential) {
         return switch (credential) {
             case Credential.Invalid invalid -> new Principal.Unknown(invalid.problem());
             case Credential.UnverifiedToken unverified -> new Principal.Unknown(unverified.problem());

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param experimentFile fault injection file for tests; null disables fault injection
  * @param backup where and how the node archives its partitions
  * @param restore the archive from which a new cluster is loaded
+ * @param standalone empty for a member of a cluster
  */
 public record NodeConfig(
         String cluster,
@@ -62,7 +63,8 @@ public record NodeConfig(
         AllowedHosts allowedHosts,
         Optional<BackupConfig> backup,
         Optional<ArchiveLocation> restore,
-        Optional<RespConfig> resp) {
+        Optional<RespConfig> resp,
+        Optional<StandaloneConfig> standalone) {
     private static final Pattern POD_ADDRESS = Pattern.compile(".*\\.(?<namespace>[^.]+)\\.svc");
 
     /** Lists every invalid setting, each with the variable, the value and the rule. */
@@ -74,6 +76,7 @@ public record NodeConfig(
 
     public static NodeConfig from(Map<String, String> environment) throws Invalid {
         Variables read = new Variables(environment);
+        Optional<StandaloneConfig> standalone = StandaloneConfig.read(read);
         NodeConfig config = new NodeConfig(
                 read.name("KV_CLUSTER"),
                 read.name("KV_NODE_NAME"),
@@ -104,7 +107,8 @@ public record NodeConfig(
                 read.hosts(),
                 BackupConfig.read(read),
                 ArchiveLocation.read(read, "KV_RESTORE"),
-                RespConfig.read(read));
+                RespConfig.read(read),
+                standalone);
         if (!read.problems().isEmpty()) {
             throw new Invalid(read.problems());
         }

@@ -5,6 +5,7 @@ import io.kvcluster.security.AllowedHosts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,12 @@ final class Variables {
     private final List<String> problems = new ArrayList<>();
 
     Variables(Map<String, String> environment) {
-        this.environment = environment;
+        this.environment = new HashMap<>(environment);
+    }
+
+    /** Gives these values to the variables that are not set. */
+    void useDefaults(Map<String, String> defaults) {
+        defaults.forEach((variable, value) -> environment.put(variable, text(variable, value)));
     }
 
     List<String> problems() {

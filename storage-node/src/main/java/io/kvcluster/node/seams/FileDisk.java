@@ -39,6 +39,10 @@ public final class FileDisk implements Disk {
     /** The pause after each sync when a file is created slowly. */
     private static final long FILL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
+    /** Java cannot open a directory on Windows, whose file system journals the changes of names. */
+    private static final boolean SYNCS_DIRECTORIES =
+            !System.getProperty("os.name").startsWith("Windows");
+
     private final Path root;
     private final boolean durable;
     private volatile @Nullable FileStore store;
@@ -152,6 +156,9 @@ public final class FileDisk implements Disk {
 
     @Override
     public void syncDirectory(String name) throws IOException {
+        if (!SYNCS_DIRECTORIES) {
+            return;
+        }
         try (FileChannel directory = FileChannel.open(path(name), StandardOpenOption.READ)) {
             withFileName(name, () -> {
                 if (durable) {

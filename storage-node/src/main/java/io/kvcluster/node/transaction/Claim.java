@@ -35,7 +35,8 @@ final class Claim extends KeyedStep {
             RecordMeta current = term.log.latestMeta(key);
             if (current == null) {
                 refused(LeaderRefusal.CANNOT_SAY);
-            } else if (current.valueBytes() == 0) {
+            } else if (current.valueBytes() == 0
+                    || current.greatestHlc() <= term.context.forgottenHlc().get()) {
                 decide(current, List.of());
             } else {
                 term.log.readLatest(key, this, this::decode);

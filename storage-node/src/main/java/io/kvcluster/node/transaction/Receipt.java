@@ -97,7 +97,9 @@ final class Receipt {
         }
         greatestHlc = Math.max(current.greatestHlc(), meta.greatestHlc());
         // The receipt of an earlier release has an expiry, and counts for as long as it has its bytes.
-        if (meta.valueBytes() == 0) {
+        if (meta.valueBytes() == 0
+                || (sequence == 0
+                        && meta.greatestHlc() <= term.context.forgottenHlc().get())) {
             onAbsent(requester, then);
         } else if (mayLoad.test(meta.valueBytes())) {
             term.log.readLatest(latest, requester, record -> {

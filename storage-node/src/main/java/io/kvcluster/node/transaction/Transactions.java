@@ -18,6 +18,7 @@ import io.kvcluster.proto.peer.PeerMessage.BodyCase;
 import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -56,6 +57,7 @@ public final class Transactions implements TxnLeaders {
                 new ReceiptQuota(setup.replicas(), setup.volumeBytes()),
                 setup.receiptMillis(),
                 setup.historyStartMillis(),
+                new AtomicLong(),
                 setup.scripts());
     }
 
@@ -66,6 +68,11 @@ public final class Transactions implements TxnLeaders {
     /** Call on the partition's loop when this store becomes its leader. */
     public KeyGate beginTerm(TermLog log) {
         return new LeaderTerm(context, log);
+    }
+
+    /** Ignores the callers' idempotency keys that were last used up to this timestamp. Thread-safe. */
+    public void forgetKeysUpTo(long hlc) {
+        context.forgottenHlc().accumulateAndGet(hlc, Math::max);
     }
 
     /** Updates {@link #receiptBytes}. Thread-safe. */

@@ -30,7 +30,8 @@ abstract class RespScript {
                                         cluster.scripts.get(machine.name),
                                         core.lookups(),
                                         core.clusterState(),
-                                        cluster.world.newRandom("resp " + ports.size()))))
+                                        cluster.world.newRandom("resp " + ports.size()),
+                                        () -> {})))
                 .connect((nanos, task) -> cluster.world.at(nanos, () -> {
                     if (core.equals(machine.core())) {
                         task.run();

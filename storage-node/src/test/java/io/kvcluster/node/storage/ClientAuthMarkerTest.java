@@ -38,7 +38,7 @@ class ClientAuthMarkerTest {
         node.append(0, "a", "1");
 
         SimulatedDisk after = disk.afterPowerCut();
-        assertThat(StoredPartitions.of(after)).hasValue(SimulatedStore.PARTITIONS);
+        assertThat(StoredMembership.of(after).map(StoredMembership::partitions)).hasValue(SimulatedStore.PARTITIONS);
         SimulatedStore restarted = SimulatedStore.openReady(after);
         assertThat(ClientAuthMarker.isSet(after)).isTrue();
         assertThat(restarted.value(0, "a")).isEqualTo("1");

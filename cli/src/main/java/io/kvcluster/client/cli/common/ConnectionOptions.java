@@ -12,6 +12,7 @@ import io.kvcluster.ring.Ring;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -26,8 +27,6 @@ import picocli.CommandLine.Spec;
 /** The options for connecting to a cluster. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ConnectionOptions {
-    private static final Address DEFAULT_SERVER = new Address("localhost", KvClientConfig.DEFAULT_PORT);
-
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -67,15 +66,20 @@ public final class ConnectionOptions {
 
     /** Returns the configuration that the options describe. It ignores a {@linkplain #use route}. */
     public KvClientConfig config() {
-        return withCredentials(
-                KvClientConfig.of(servers().toArray(Address[]::new)).withForwards(forwards));
+        return KvClientConfig.fromEnvironment(this::variable).withForwards(forwards);
     }
 
-    private List<Address> servers() {
-        return servers != null
-                ? servers
-                : List.of(
-                        credentials.directory().flatMap(Address::inCredentials).orElse(DEFAULT_SERVER));
+    /** The options override the environment. */
+    private @Nullable String variable(String name) {
+        return switch (name) {
+            case "KV_SERVER" -> servers == null ? null : text(servers);
+            case "KV_CREDENTIALS" -> credentials.directory().map(Path::toString).orElse(null);
+            default -> credentials.isGiven() && credentials.directory().isPresent() ? null : System.getenv(name);
+        };
+    }
+
+    private static String text(List<Address> addresses) {
+        return String.join(",", addresses.stream().map(Address::toString).toList());
     }
 
     private KvClientConfig withCredentials(KvClientConfig config) {
@@ -151,9 +155,7 @@ public final class ConnectionOptions {
     }
 
     public String serversText() {
-        return route != null
-                ? route.name()
-                : String.join(",", servers().stream().map(Address::toString).toList());
+        return route != null ? route.name() : text(config().seeds());
     }
 
     /** @throws IOException if the client receives no ring within the timeout */

@@ -9,23 +9,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /** Writes a credentials directory that only its owner can read. */
 public record CredentialDirectory(Path path) {
     private static final List<String> IDENTITY = List.of(Credentials.TOKEN, Credentials.CERTIFICATE, Credentials.KEY);
-    /** The start of an API token, and of a ServiceAccount token. */
-    private static final Pattern TOKEN = Pattern.compile("kvt_[\\w-]{43}|eyJ[\\w-]+\\.[\\w-]+\\.[\\w-]+");
-
-    /** Rejects a token in place of a directory, which later error messages would print. */
-    public static Path path(String option, String text) {
-        if (TOKEN.matcher(text).find()) {
-            throw new IllegalArgumentException(
-                    option + " must be a directory, but is a token. Put the token into the file " + Credentials.TOKEN
-                            + " of a directory from kv login --trust-only");
-        }
-        return Path.of(text);
-    }
 
     /** Replaces each file atomically, because running clients reload the directory. Other files remain. */
     public void write(Map<String, String> files) throws IOException {

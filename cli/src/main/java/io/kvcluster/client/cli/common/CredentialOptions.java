@@ -1,5 +1,6 @@
 package io.kvcluster.client.cli.common;
 
+import io.kvcluster.security.Credentials;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,6 @@ public final class CredentialOptions {
     }
 
     private static Optional<Path> path(String text) {
-        return text.isEmpty() ? Optional.empty() : Optional.of(CredentialDirectory.path("--credentials", text));
+        return text.isEmpty() ? Optional.empty() : Optional.of(Credentials.directory("--credentials", text));
     }
 }

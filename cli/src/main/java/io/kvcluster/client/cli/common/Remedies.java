@@ -17,7 +17,7 @@ public final class Remedies {
             "TLS_FAILED",
                     "Check the directory in --credentials or $KV_CREDENTIALS. kubectl kv login --trust-only updates its ca.crt and server-name",
             "UNAUTHENTICATED",
-                    "Check the token or certificate in --credentials or $KV_CREDENTIALS. A change of spec.security.access takes up to two minutes to reach the nodes",
+                    "Check the token or certificate in --credentials or $KV_CREDENTIALS, or $KV_PLAINTEXT_TOKEN for a standalone node. A change of spec.security.access takes up to two minutes to reach the nodes",
             "FORBIDDEN", "Grant the permission in spec.security.access, or use other --credentials");
 
     private static final Map<String, String> OF_CONNECTIONS = Map.of(

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
         description = "Run a command while holding a lock.",
         footer = {
             "",
-            "The command receives the fencing token in $KV_FENCING_TOKEN. If the lease cannot be renewed, the command and its descendants receive SIGTERM and then SIGKILL before it expires.",
+            "The command receives the fencing token in $KV_FENCING_TOKEN, and $KV_LOCK_KEY and $KV_LOCK_VALUE for the option --if-held of the commands that write. If the lease cannot be renewed, the command and its descendants receive SIGTERM and then SIGKILL before it expires.",
             "The exit code is that of the command, or: 2 usage error, 123 the lock was lost, 124 the lock was still held after --wait, 125 another failure, 126 the command cannot be run, 127 the command was not found."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

@@ -59,6 +59,8 @@ final class Supervisor {
         watchdog.killIn(lock.remaining());
         Map<String, String> variables = new LinkedHashMap<>(environment);
         variables.put("KV_FENCING_TOKEN", Long.toUnsignedString(lock.token()));
+        variables.put("KV_LOCK_KEY", lock.key().toStringUtf8());
+        variables.put("KV_LOCK_VALUE", lock.value().toStringUtf8());
         variables.put(watchdog.marker(), "1");
         ChildProcess process = ChildProcess.start(command, variables);
         watchdog.guard(process.pid());

@@ -23,6 +23,7 @@ final class Flush {
     private final Client client;
     private final Listings listings;
     private final Submitter submitter;
+    private final Runnable flushedAll;
     private boolean deleted;
 
     private Flush(RespServices services, Scheduler loop, Client client) {
@@ -31,6 +32,7 @@ final class Flush {
         this.client = client;
         this.listings = new Listings(services, submitter, loop);
         this.submitter = submitter;
+        this.flushedAll = services.flushedAll();
     }
 
     /** @throws ReplyException if the flush is not allowed */
@@ -52,14 +54,16 @@ final class Flush {
     }
 
     private void start(@Nullable Database database, Consumer<Response> done) {
-        listings.visitAll(
-                client,
-                database,
-                this::delete,
-                failure -> done.accept(
-                        failure == null
-                                ? client.encode(Reply.OK)
-                                : Errors.encode(deleted ? Errors.partlyApplied(failure) : failure)));
+        listings.visitAll(client, database, this::delete, failure -> {
+            if (failure != null) {
+                done.accept(Errors.encode(deleted ? Errors.partlyApplied(failure) : failure));
+                return;
+            }
+            if (database == null) {
+                flushedAll.run();
+            }
+            done.accept(client.encode(Reply.OK));
+        });
     }
 
     private void delete(List<Key> keys, Consumer<@Nullable Outcome> done) {

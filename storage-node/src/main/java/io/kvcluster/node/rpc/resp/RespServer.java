@@ -38,13 +38,18 @@ public final class RespServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RespServer.class);
 
-    /** What the port needs besides the backend of the other client ports. */
+    /**
+     * What the port needs besides the backend of the other client ports.
+     *
+     * @param flushedAll runs on any thread when FLUSHALL has deleted all keys
+     */
     public record Setup(
             RedisSettings settings,
             ScriptThreads scripts,
             Lookups lookups,
             ClusterState cluster,
-            RandomGenerator random) {}
+            RandomGenerator random,
+            Runnable flushedAll) {}
 
     private final RespServices services;
     private final TlsAcceptor acceptor = new TlsAcceptor();
@@ -96,7 +101,8 @@ public final class RespServer {
                 new ScriptTurns(),
                 new KeyCounts(backend.keys(), clock),
                 new AtomicBoolean(),
-                new PipelinedWriters(clock));
+                new PipelinedWriters(clock),
+                setup.flushedAll());
     }
 
     private void useCertificates(SecurityVolume volume) {

@@ -35,7 +35,8 @@ record RespServices(
         ScriptTurns turns,
         KeyCounts counts,
         AtomicBoolean overdraft,
-        PipelinedWriters pipelinedWriters) {
+        PipelinedWriters pipelinedWriters,
+        Runnable flushedAll) {
     void recordRefusal(String command, Refusals.Cause cause, String error) {
         stats.refusals.record(command, cause, error, clock.nanos());
     }

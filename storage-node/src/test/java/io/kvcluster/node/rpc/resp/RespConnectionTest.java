@@ -89,7 +89,7 @@ class RespConnectionTest {
                 pending::add,
                 memory,
                 clock,
-                new RespServer.Setup(settings, ScriptThreads.OFF, null, cluster, world.newRandom("resp")));
+                new RespServer.Setup(settings, ScriptThreads.OFF, null, cluster, world.newRandom("resp"), () -> {}));
     }
 
     private MemoryConnection connect() {

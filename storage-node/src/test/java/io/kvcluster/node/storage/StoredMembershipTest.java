@@ -9,20 +9,20 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StoredPartitionsTest {
+class StoredMembershipTest {
     @TempDir
     Path directory;
 
     @Test
     void returnsPartitionCountOnlyAfterStoreJoinedCluster() throws Exception {
         FileDisk disk = new FileDisk(directory);
-        assertThat(StoredPartitions.of(disk)).isEmpty();
+        assertThat(StoredMembership.of(disk).map(StoredMembership::partitions)).isEmpty();
         StoreFile file = new StoreFile(SmallFile.FORMAT, "00000000000000aa", "", "00000000000000bb", 64);
         SmallFile.write(disk, StoreFiles.STORE, file);
-        assertThat(StoredPartitions.of(disk))
+        assertThat(StoredMembership.of(disk).map(StoredMembership::partitions))
                 .as("a store that never joined a cluster accepts any partition count")
                 .isEmpty();
         SmallFile.write(disk, StoreFiles.STORE, file.withCluster("11111111-2222-4333-8444-555555555555"));
-        assertThat(StoredPartitions.of(disk)).hasValue(64);
+        assertThat(StoredMembership.of(disk).map(StoredMembership::partitions)).hasValue(64);
     }
 }

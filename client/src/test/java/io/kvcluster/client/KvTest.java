@@ -1,0 +1,96 @@
+package io.kvcluster.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.kvcluster.proto.kv.Reason;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The failures that a healthy node cannot show. {@code KvIT} in the module junit uses a real one. */
+@Timeout(60)
+class KvTest {
+    private final FakeCluster cluster = FakeCluster.inProcess(1);
+    private final FakeNode node = cluster.node(0);
+    private Kv kv;
+
+    private void connect(Duration timeout) {
+        kv = new Kv(cluster.client(), RequestOptions.DEFAULT.within(timeout));
+    }
+
+    @AfterEach
+    void close() {
+        kv.close();
+        cluster.close();
+    }
+
+    @Test
+    void aWriteWithAnUnknownOutcomeThrowsAndIsNotRepeated() {
+        connect(Duration.ofSeconds(30));
+        node.alwaysWrites(new FakeNode.Behaviour.ApplyAndFail(Status.Code.DEADLINE_EXCEEDED, Reason.TIMEOUT));
+
+        assertThatExceptionOfType(UnknownOutcomeException.class)
+                .isThrownBy(() -> kv.put("k", "v"))
+                .withMessageContaining("may or may not have been applied")
+                .matches(error -> !error.retryable());
+        assertThat(node.puts()).isOne();
+    }
+
+    @Test
+    void aRefusedDeleteThrowsItsReason() {
+        connect(Duration.ofSeconds(30));
+        node.alwaysWrites(new FakeNode.Behaviour.Refuse(Status.Code.PERMISSION_DENIED, Reason.FORBIDDEN));
+
+        assertThatExceptionOfType(KvException.class)
+                .isThrownBy(() -> kv.delete("k"))
+                .isNotInstanceOf(UnknownOutcomeException.class)
+                .matches(error -> error.reason().equals("FORBIDDEN"));
+    }
+
+    @Test
+    void anUnreachableStoreFailsReadsAndWrites() {
+        cluster.kill(0);
+        connect(Duration.ofMillis(300));
+
+        for (Runnable call : new Runnable[] {() -> kv.get("k"), () -> kv.put("k", "v"), () -> kv.getAll("k")}) {
+            assertThatExceptionOfType(KvException.class)
+                    .isThrownBy(call::run)
+                    .isNotInstanceOf(UnknownOutcomeException.class)
+                    .matches(KvException::retryable);
+        }
+    }
+
+    @Test
+    void aDeleteThatWouldRemoveNoSiblingIsRefused() {
+        cluster.useSiblings();
+        cluster.write("k", "v");
+        connect(Duration.ofSeconds(30));
+
+        assertThatExceptionOfType(KvException.class)
+                .isThrownBy(() -> kv.delete("k"))
+                .withMessageContaining("conflict policy is Siblings");
+        assertThat(kv.get("k")).hasValue("v");
+    }
+
+    @Test
+    void anAcquisitionWithAnUnknownOutcomeCannotStandForTheLock() {
+        ByteString key = ByteString.copyFromUtf8("lock");
+        connect(Duration.ofSeconds(30));
+        node.alwaysWrites(new FakeNode.Behaviour.Hang(true));
+        CompletableFuture<KvLock> acquired =
+                CompletableFuture.supplyAsync(() -> kv.lock("lock", Duration.ofSeconds(5)));
+        await().until(() -> node.map().containsKey(key));
+        ByteString delayed = node.map().get(key).value();
+        node.always(new FakeNode.Behaviour.Serve());
+
+        try (KvLock lock = acquired.join()) {
+            assertThat(lock.value()).isEqualTo(node.map().get(key).value()).isNotEqualTo(delayed);
+        }
+    }
+}
