@@ -72,8 +72,10 @@ dashboards: ## Start Prometheus and Grafana for the cluster of "make run"
 #> OPERATOR=host:port  HTTP address of the operator
 	@build/dashboards
 
-java-client: jdk ## Install the Java client into ~/.m2 and build examples/java-client
-	$(MVN) -q install -DskipTests -Pjavadoc -pl client -am
+# The JUnit extension contains the node, which is therefore built too.
+LIBRARIES = -Dmaven.test.skip=true -Pjavadoc -pl client,junit -am
+java-client: jdk ## Install the Java client and its JUnit extension into ~/.m2, and build examples/java-client
+	$(MVN) -q install $(LIBRARIES)
 	$(MVN) -q -f examples/java-client package
 
 DIST = target/kvcluster-$(VERSION)
@@ -154,6 +156,9 @@ examples-check: ## Build and test the Python and Go example clients
 #> SERVER=host:50051  also run the clients against this node
 	$(if $(KV_CREDENTIALS),KV_CREDENTIALS='$(KV_CREDENTIALS)') SERVER=$(SERVER) examples/clients/check.sh
 
+spring-check: java-client ## Build the Spring Boot example, and test it with the JUnit extension
+	$(MVN) -q -f examples/spring-boot package
+
 models-check: ## Check the TLA+ models (docs/development/models/README.md)
 #> TLA_TOOLS=FILE  tla2tools.jar
 	@test -n "$(TLA_TOOLS)" || { echo "models-check needs TLC: set TLA_TOOLS=/path/tla2tools.jar"; exit 1; }
@@ -210,6 +215,10 @@ image-check: TOOLS = docker
 image-check: tools images ## Build both images, and start them as their own user (needs Docker)
 	@build/image-check $(OPERATOR_IMAGE) $(NODE_IMAGE)
 
+container-check: TOOLS = docker curl
+container-check: tools images spring-check ## Test the standalone container, and the Compose and Testcontainers examples (needs Docker)
+	@MVN=$(MVN) build/container-check $(NODE_IMAGE)
+
 aot-check: package ## Test the AOT cache on an emulated older CPU (needs qemu-user-static)
 #> CPU=Westmere  QEMU CPU model
 	@build/aot-check
@@ -234,7 +243,7 @@ release-files: TOOLS = helm
 release-files: tools image-inputs dist ## Build the archive, the chart, the client and their checksums (target/release)
 #> REGISTRY=HOST/PATH  the chart defaults to the images there
 	@rm -rf target/client-repository
-	$(MVN) -q deploy -Dmaven.test.skip=true -Dmaven.install.skip=true -Pjavadoc -pl client -am -DaltDeploymentRepository=release::file://$(CURDIR)/target/client-repository
+	$(MVN) -q deploy -Dmaven.install.skip=true $(LIBRARIES) -DaltDeploymentRepository=release::file://$(CURDIR)/target/client-repository
 	@build/release-files $(VERSION) '$(REGISTRY)'
 
 publish: ## Push and sign the saved images and the chart of a tagged commit, and draft its GitHub release

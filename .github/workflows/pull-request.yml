@@ -31,7 +31,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
       # The images must start even if only the owner can read the checkout.
-      - run: chmod -R go= . && umask 077 && make image-check
+      - run: chmod -R go= . && umask 077 && make image-check container-check
   k3d:
     runs-on: ubuntu-24.04
     # The maximum for a hosted runner. No duration has been measured on k3d.
@@ -61,3 +61,5 @@ jobs:
         with: {distribution: temurin, java-version: "25", cache: maven}
       - run: make test-unit MODULE=client
       - run: make test-unit MODULE=cli
+      # Starts a standalone node.
+      - run: make spring-check

@@ -18,6 +18,7 @@ final class VersionTest {
             docs/guides/install.md; kvcluster/(?:operator|storage-node):([0-9][\\w.-]*); true
             docs/getting-started.md; kvcluster/(?:operator|storage-node):([0-9][\\w.-]*); true
             docs/guides/java.md; <version>(.*)</version>; false
+            docs/guides/testing.md; <version>(.*)</version>; false
             examples/java-client/pom.xml; <kvcluster.version>(.*)</; false
             examples/spring-boot/pom.xml; <kvcluster.version>(.*)</; false
             """)
