@@ -76,7 +76,7 @@ dashboards: ## Start Prometheus and Grafana for the cluster of "make run"
 LIBRARIES = -Dmaven.test.skip=true -Pjavadoc -pl client,junit -am
 java-client: jdk ## Install the Java client and its JUnit extension into ~/.m2, and build examples/java-client
 	$(MVN) -q install $(LIBRARIES)
-	$(MVN) -q -f examples/java-client package
+	$(MVN) -q -f examples/java-client clean package
 
 DIST = target/kvcluster-$(VERSION)
 

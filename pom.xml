@@ -56,7 +56,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <mapdb.version>3.1.0</mapdb.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <!-- Generated code needs a runtime of at least this version, also in programs that use the Java client. -->
+    <!-- The oldest runtime that applications may use. The client's modules are generated, compiled and tested with it (ADR 4). -->
     <protoc.version>4.33.2</protoc.version>
     <lz4.version>1.17.1</lz4.version>
     <kotlin.version>2.5.0</kotlin.version>

@@ -11,6 +11,7 @@
   <description>Ring-aware Java client of kvcluster.</description>
   <properties>
     <java.release>${library.java.release}</java.release>
+    <protobuf.version>${protoc.version}</protobuf.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>ring</artifactId><version>${project.version}</version></dependency>

@@ -11,6 +11,7 @@
   <description>The wire contracts and their generated stubs. Depends on nothing of ours.</description>
   <properties>
     <java.release>${library.java.release}</java.release>
+    <protobuf.version>${protoc.version}</protobuf.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>

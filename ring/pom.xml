@@ -11,6 +11,7 @@
   <description>Ring logic without I/O: key partitioning, validation, the JSON form, placement and ring changes.</description>
   <properties>
     <java.release>${library.java.release}</java.release>
+    <protobuf.version>${protoc.version}</protobuf.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>

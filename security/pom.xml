@@ -11,6 +11,7 @@
   <description>Certificates, tokens, and the file formats of the security volume and of client credentials.</description>
   <properties>
     <java.release>${library.java.release}</java.release>
+    <protobuf.version>${protoc.version}</protobuf.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.kvcluster</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>

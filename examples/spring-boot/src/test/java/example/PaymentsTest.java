@@ -1,6 +1,7 @@
 package example;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 import io.kvcluster.client.Kv;
 import io.kvcluster.junit.TestStore;
@@ -32,6 +33,15 @@ class PaymentsTest {
         assertThat(http.put().uri("/payments/41?account=ada&cents=30")).hasStatus(200);
 
         assertThat(kv.get("shop/charged/ada")).hasValue("30");
+    }
+
+    @Test
+    void aPaymentAddsToEarlierCharges(Kv kv) {
+        kv.put("shop/charged/ada", "100");
+
+        assertThat(http.put().uri("/payments/41?account=ada&cents=30")).hasStatus(201);
+
+        assertThat(kv.getAll("shop/charged/")).containsExactly(entry("shop/charged/ada", "130"));
     }
 
     @Test

@@ -38,6 +38,7 @@ public final class Kv implements AutoCloseable {
 
     private final KvClient client;
     private final RequestOptions options;
+    private final ThreadLocal<@Nullable KvTransaction> running = new ThreadLocal<>();
 
     Kv(KvClient client, RequestOptions options) {
         this.client = client;
@@ -92,7 +93,7 @@ public final class Kv implements AutoCloseable {
         List<Map.Entry<ByteString, ByteString>> entries = new ArrayList<>();
         ByteString after = ByteString.EMPTY;
         do {
-            ValuePage page = switch (client.values(encode(prefix), after, PAGE_KEYS, options.timeout())) {
+            ValuePage page = switch (outsideTransaction().values(encode(prefix), after, PAGE_KEYS, options.timeout())) {
                 case KvClient.Answer.Got<ValuePage>(ValuePage found) -> found;
                 case KvClient.Answer.Failed<ValuePage>(String reason, String message) ->
                     throw KvException.of(reason, message);
@@ -137,7 +138,7 @@ public final class Kv implements AutoCloseable {
     public void delete(String key) {
         ByteString name = encode(key);
         requireLastWriterWins();
-        requireApplied(client.delete(name, options));
+        requireApplied(outsideTransaction().delete(name, options));
     }
 
     /** Adds to a counter atomically, and returns its new value. A key without a value counts as 0. */
@@ -156,9 +157,11 @@ public final class Kv implements AutoCloseable {
      * Runs a function that reads and writes up to 128 keys, and commits its writes atomically. If another client has
      * changed a key that the function read, it runs again, so it must have no other effects. At the timeout, that fails
      * with {@link ClientReason#CONFLICT}. An exception from the function discards its writes, and is thrown here.
+     *
+     * @throws IllegalStateException if the function calls this object instead of its {@link KvTransaction}
      */
     public void transact(Consumer<KvTransaction> function) {
-        requireApplied(client.transact(scope -> function.accept(new KvTransaction(scope)), options));
+        requireApplied(outsideTransaction().transact(scope -> run(function, new KvTransaction(scope)), options));
     }
 
     /** Like {@link #transact}, and returns the result of the run that was committed. */
@@ -200,8 +203,27 @@ public final class Kv implements AutoCloseable {
         client.close();
     }
 
+    private void run(Consumer<KvTransaction> function, KvTransaction transaction) {
+        running.set(transaction);
+        try {
+            function.accept(transaction);
+        } finally {
+            running.remove();
+            transaction.end();
+        }
+    }
+
+    /** Such a read would not be validated, and such a write would not be atomic and could be repeated. */
+    private KvClient outsideTransaction() {
+        if (running.get() != null) {
+            throw new IllegalStateException(
+                    "Kv was called in the function of transact; use the KvTransaction that the function receives");
+        }
+        return client;
+    }
+
     private Optional<ByteString> read(String key) {
-        return switch (client.get(encode(key), options)) {
+        return switch (outsideTransaction().get(encode(key), options)) {
             case GetOutcome.Found found -> Optional.of(found.value());
             case GetOutcome.NotFound unused -> Optional.empty();
             case GetOutcome.Failed(String reason, String message, boolean retryable) ->
@@ -212,12 +234,12 @@ public final class Kv implements AutoCloseable {
     private void write(String key, ByteString value, Duration ttl) {
         ByteString name = encode(key);
         requireLastWriterWins();
-        requireApplied(client.put(name, value, options.lasting(ttl)));
+        requireApplied(outsideTransaction().put(name, value, options.lasting(ttl)));
     }
 
     private boolean create(ByteString key, ByteString value, Duration ttl) {
-        TxnOutcome outcome =
-                client.txn(Txn.builder().ifAbsent(key).put(key, value, ttl).build(), options);
+        TxnOutcome outcome = outsideTransaction()
+                .txn(Txn.builder().ifAbsent(key).put(key, value, ttl).build(), options);
         if (outcome instanceof TxnOutcome.Mismatch) {
             return false;
         }
@@ -226,14 +248,14 @@ public final class Kv implements AutoCloseable {
     }
 
     private long add(String key, long by, RequestOptions withTtl) {
-        return requireApplied(client.increment(encode(key), by, withTtl))
+        return requireApplied(outsideTransaction().increment(encode(key), by, withTtl))
                 .results()
                 .getFirst()
                 .counter();
     }
 
     private Optional<KvLock> acquire(String name, LockOptions lock) {
-        return switch (client.lock(encode(name), lock)) {
+        return switch (outsideTransaction().lock(encode(name), lock)) {
             case LockOutcome.Acquired(KvLock acquired) -> Optional.of(acquired);
             case LockOutcome.Busy unused -> Optional.empty();
             case LockOutcome.Failed(String reason, String message) -> throw KvException.of(reason, message);

@@ -39,7 +39,7 @@ final class TlsFailures {
         String message = String.valueOf(error.getMessage());
         if (error instanceof NotSslRecordException || message.contains("WRONG_VERSION_NUMBER")) {
             return Optional.of(
-                    "it does not use TLS on this port; check that this is the gRPC port (50051 by default). If it is, connect without credentials, or set spec.security.clientAuth in the KvCluster");
+                    "it does not use TLS on this port; check that this is the gRPC port (50051 by default). If it is, connect without credentials (to a standalone node, with KV_PLAINTEXT_TOKEN instead), or set spec.security.clientAuth in the KvCluster");
         }
         if (message.toLowerCase(Locale.ROOT).contains("no_application_protocol")) {
             return Optional.of(NOT_GRPC);

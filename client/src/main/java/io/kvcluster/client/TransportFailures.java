@@ -1,5 +1,6 @@
 package io.kvcluster.client;
 
+import com.google.common.base.Throwables;
 import io.grpc.Status;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +23,15 @@ final class TransportFailures {
     /** @param sent whether a connection accepted the request; if not, it cannot have been applied */
     static CallFailure of(Status status, boolean sent, String node) {
         LOG.debug("a call to {} failed: {}", node, status);
+        if (Throwables.getRootCause(status.asException()) instanceof LinkageError conflict) {
+            return new CallFailure(
+                    ClientReason.PROTOCOL.name(),
+                    "a library on the class path, such as protobuf or gRPC, is incompatible with this client: "
+                            + conflict,
+                    !sent,
+                    false,
+                    false);
+        }
         Optional<CallFailure> lasting = sent ? Optional.empty() : misconfiguration(status, node);
         return lasting.orElseGet(() -> switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> CallFailure.ofTimeout(sent, node);

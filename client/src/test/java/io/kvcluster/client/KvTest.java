@@ -67,6 +67,18 @@ class KvTest {
     }
 
     @Test
+    void anIncompatibleLibraryIsNotReportedAsANetworkError() {
+        connect(Duration.ofSeconds(30));
+        Status unreadable = Status.CANCELLED.withCause(new NoSuchMethodError("makeMutableCopy"));
+
+        assertThat(TransportFailures.of(unreadable, true, "node"))
+                .matches(failure -> !failure.retryable())
+                .extracting(CallFailure::message)
+                .asString()
+                .contains("is incompatible", "makeMutableCopy");
+    }
+
+    @Test
     void aDeleteThatWouldRemoveNoSiblingIsRefused() {
         cluster.useSiblings();
         cluster.write("k", "v");

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.kvcluster.client.Kv;
 import io.kvcluster.client.KvException;
 import io.kvcluster.client.KvLock;
+import io.kvcluster.client.KvTransaction;
 import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WatchedMap;
 import java.time.Duration;
@@ -116,6 +117,15 @@ class KvIT {
                     transaction.put("k", "v");
                     throw new IllegalStateException();
                 }));
+        assertThat(kv.get("k")).isEmpty();
+    }
+
+    @Test
+    void aCallThatWouldEscapeItsTransactionIsRefused(Kv kv) {
+        assertThatIllegalStateException().isThrownBy(() -> kv.transact(_ -> kv.get("k")));
+        assertThatIllegalStateException().isThrownBy(() -> kv.transact(_ -> kv.put("k", "v")));
+        KvTransaction ended = kv.transactAndGet(transaction -> transaction);
+        assertThatIllegalStateException().isThrownBy(() -> ended.put("k", "v"));
         assertThat(kv.get("k")).isEmpty();
     }
 

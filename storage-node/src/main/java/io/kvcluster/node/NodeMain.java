@@ -1,5 +1,6 @@
 package io.kvcluster.node;
 
+import com.google.common.base.Throwables;
 import io.kvcluster.node.config.NodeConfig;
 import io.kvcluster.node.seams.NativeLibraries;
 import io.kvcluster.node.storage.log.StoreException;
@@ -63,13 +64,21 @@ public final class NodeMain {
             LOG.error("event=start-failed kind={} reason=\"{}\"", refused.kind(), refused.getMessage());
             System.exit(exitCode(refused.kind()));
         } catch (IOException | NativeLibraries.Unavailable failed) {
-            LOG.error("event=start-failed reason=\"{}\"", failed.getMessage());
+            LOG.error("event=start-failed reason=\"{}{}\"", failed.getMessage(), portAdvice(config, failed));
             System.exit(EXIT_FAILED);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (Throwable bug) { // includes checked exceptions from Kotlin code, such as MapDB or a resolver
             abortStart(Thread.currentThread(), bug);
         }
+    }
+
+    private static String portAdvice(NodeConfig config, Throwable failure) {
+        boolean inUse =
+                String.valueOf(Throwables.getRootCause(failure).getMessage()).contains("already in use");
+        return inUse && config.standalone().isPresent()
+                ? "; stop the program that uses the port, or set KV_CLIENT_PORT for gRPC, KV_HTTP_PORT or KV_RESP_PORT for Redis"
+                : "";
     }
 
     private static int train(Path directory) {

@@ -7,6 +7,7 @@ import io.kvcluster.node.seams.SystemEnvironment;
 import io.kvcluster.node.seams.Transport;
 import io.kvcluster.node.seams.experiment.Experiment;
 import io.kvcluster.node.security.NodeSecurity;
+import io.kvcluster.node.storage.DataDirectoryCheck;
 import io.kvcluster.node.warmup.ScratchNode;
 import io.kvcluster.proto.peer.PeerFrame;
 import io.kvcluster.security.SecurityVolume;
@@ -42,6 +43,9 @@ final class NodeSeams {
 
     /** @throws IOException if the data directory is unusable or the fault file is invalid */
     static NodeSeams of(NodeConfig config) throws IOException {
+        if (config.standalone().isPresent()) {
+            DataDirectoryCheck.require(config.dataDir());
+        }
         FileDisk files = new FileDisk(config.dataDir());
         Path faults = config.experimentFile();
         if (faults == null) {

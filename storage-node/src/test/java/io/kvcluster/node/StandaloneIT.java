@@ -159,6 +159,17 @@ class StandaloneIT {
     }
 
     @Test
+    void aDirectoryWithOtherFilesIsRefusedAndNotTouched() throws Exception {
+        Files.writeString(Files.createDirectories(data().resolve("log")).resolve("app.log"), "mine");
+        Map<Path, FileTime> before = modificationTimes();
+
+        assertThatIOException()
+                .isThrownBy(() -> start(TOKEN))
+                .withMessageContaining("other files, such as log; set KV_DATA_DIR");
+        assertThat(modificationTimes()).isEqualTo(before);
+    }
+
+    @Test
     void aMemberRefusesTheStoreOfAStandaloneNode() throws Exception {
         start(TOKEN);
         stop();

@@ -28,7 +28,9 @@ final class Policy {
     private static final Principal WITHDRAWN_KEY = new Principal.Unknown(
             "the ServiceAccount token's signing key or issuer is no longer trusted; use a new token");
 
-    private static final Principal NOT_THE_TOKEN = new Principal.Unknown(
+    private static final Principal WRONG_TOKEN =
+            new Principal.Unknown("the token is not the one with which this standalone node was started");
+    private static final Principal NO_TOKEN = new Principal.Unknown(
             "this standalone node requires the token in its variable KV_TOKEN; send it as 'Authorization: Bearer TOKEN' or as the Redis password (kv and the Java client: set KV_PLAINTEXT_TOKEN)");
 
     private final boolean standalone;
@@ -106,7 +108,10 @@ final class Policy {
             return PLAINTEXT;
         }
         Principal principal = identify(credential);
-        return standalone && principal instanceof Principal.Unknown ? NOT_THE_TOKEN : principal;
+        if (standalone && principal instanceof Principal.Unknown) {
+            return credential instanceof Credential.Invalid ? NO_TOKEN : WRONG_TOKEN;
+        }
+        return principal;
     }
 
     private Principal identify(Credential credential) {

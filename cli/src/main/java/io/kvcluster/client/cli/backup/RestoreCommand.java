@@ -209,7 +209,7 @@ public final class RestoreCommand implements Callable<Integer> {
                         "KvCluster " + sourceName + (live.isMissingNode() ? " was not found" : " has no spec.backup")
                                 + ". Specify its archive with --directory, --volume, --s3-bucket, or spec.backup in --file."
                                 + (live.isMissingNode()
-                                        ? ""
+                                        ? " To copy it from another namespace, pass its manifest with --file, and add --copy."
                                         : " If it never had backups, nothing can be restored. To enable them, set spec.backup; in local mode, run: kv backup --directory DIR"));
             }
             restore.setAll(location);
