@@ -4,9 +4,7 @@ import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.UUID;
 
 /** The ring that a node without an operator gives to itself (ADR 66). */
 public final class StandaloneRing {
@@ -55,10 +53,12 @@ public final class StandaloneRing {
                 .build();
     }
 
-    /** The ID is derived from the store's, so that a store is recognizably standalone even before it has saved its ring. */
+    /**
+     * The ID is the store's, padded with zeros that no random UUID has. A store is thus recognizably standalone even
+     * before it has saved its ring.
+     */
     public static String clusterId(String storeId) {
-        return UUID.nameUUIDFromBytes((NAME + " " + storeId).getBytes(StandardCharsets.UTF_8))
-                .toString();
+        return storeId.replaceFirst("(.{8})(.{4})(.{4})", "$1-$2-$3") + "-0000-000000000000";
     }
 
     public static boolean is(Ring ring) {
