@@ -96,10 +96,11 @@ final class Receipt {
             }
         }
         greatestHlc = Math.max(current.greatestHlc(), meta.greatestHlc());
+        if (sequence == 0 && meta.greatestHlc() <= term.context.forgottenHlc().get()) {
+            meta = RecordMeta.EMPTY;
+        }
         // The receipt of an earlier release has an expiry, and counts for as long as it has its bytes.
-        if (meta.valueBytes() == 0
-                || (sequence == 0
-                        && meta.greatestHlc() <= term.context.forgottenHlc().get())) {
+        if (meta.valueBytes() == 0) {
             onAbsent(requester, then);
         } else if (mayLoad.test(meta.valueBytes())) {
             term.log.readLatest(latest, requester, record -> {
