@@ -46,8 +46,7 @@ final class ClusterLockStore implements LockStore {
         ClusterLockStore store = new ClusterLockStore(client, engine, key, options);
         try {
             return switch (new LockAcquisition(store, options, onError).run()) {
-                case LockAcquisition.Result.Held(Lease lease) ->
-                    new LockOutcome.Acquired(new KvLock(key, store.values.current(), lease));
+                case LockAcquisition.Result.Held(Lease lease) -> new LockOutcome.Acquired(new KvLock(lease));
                 case LockAcquisition.Result.NotHeld(LockOutcome outcome) -> outcome;
             };
         } finally {
@@ -58,8 +57,18 @@ final class ClusterLockStore implements LockStore {
     }
 
     @Override
+    public ByteString key() {
+        return key;
+    }
+
+    @Override
+    public ByteString value() {
+        return values.current();
+    }
+
+    @Override
     public ConditionalOutcome put(long ifVersion, long timeoutNanos) throws InterruptedException {
-        ByteString value = values.current();
+        ByteString value = value();
         ConditionalOutcome outcome = write(
                 timeoutNanos,
                 timed -> client.putIfAsync(new Condition.Version(ifVersion), key, value, timed.lasting(ttl)));

@@ -14,14 +14,10 @@ import java.util.concurrent.CompletableFuture;
  * resource, send the {@link #token} with every request, and let it reject tokens below the highest that it has seen.
  */
 public final class KvLock implements AutoCloseable {
-    private final ByteString key;
-    private final ByteString value;
     private final Lease lease;
     private final Thread renewer;
 
-    KvLock(ByteString key, ByteString value, Lease lease) {
-        this.key = key;
-        this.value = value;
+    KvLock(Lease lease) {
         this.lease = lease;
         this.renewer = Thread.ofPlatform().daemon().name("kv-lock-renewal").start(lease::keepAlive);
     }
@@ -33,12 +29,12 @@ public final class KvLock implements AutoCloseable {
 
     /** Returns the lock's key. */
     public ByteString key() {
-        return key;
+        return lease.store().key();
     }
 
     /** Returns the value that the key has for exactly as long as the cluster grants this lock. Renewals do not change it. */
     public ByteString value() {
-        return value;
+        return lease.store().value();
     }
 
     /** Returns the fencing token, which is greater than that of every earlier holder. Renewals do not change it. */

@@ -39,6 +39,10 @@ final class Lease {
         this.deadlineNanos = sentNanos + times.validityNanos();
     }
 
+    LockStore store() {
+        return store;
+    }
+
     long token() {
         return token;
     }

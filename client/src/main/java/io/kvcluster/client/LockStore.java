@@ -1,9 +1,15 @@
 package io.kvcluster.client;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 
 /** The operations of one contender on a lock's key, and its clock. Each request returns within its timeout. */
 interface LockStore {
+    ByteString key();
+
+    /** The value that {@link #put} writes. It no longer changes once the lock is acquired. */
+    ByteString value();
+
     /** Writes the contender's value with the TTL if the key has this version; 0 requires that it has no value. */
     ConditionalOutcome put(long ifVersion, long timeoutNanos) throws InterruptedException;
 

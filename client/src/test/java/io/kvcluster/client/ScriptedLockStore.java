@@ -94,6 +94,16 @@ final class ScriptedLockStore implements LockStore {
     }
 
     @Override
+    public ByteString key() {
+        return ByteString.copyFromUtf8("lock");
+    }
+
+    @Override
+    public ByteString value() {
+        return ByteString.copyFromUtf8("own");
+    }
+
+    @Override
     public ConditionalOutcome put(long ifVersion, long timeoutNanos) {
         return write(ifVersion, "self", timeoutNanos);
     }
