@@ -9,6 +9,8 @@ import io.grpc.Status;
 import io.kvcluster.proto.kv.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +66,38 @@ class KvTest {
                     .isNotInstanceOf(UnknownOutcomeException.class)
                     .matches(KvException::retryable);
         }
+    }
+
+    /** Runs a function that takes these times, and whose first run conflicts. The timeout is 100 s. */
+    private void transactSlowly(AtomicInteger runs, long... seconds) {
+        AtomicLong skipped = new AtomicLong();
+        KvClient client = KvClient.connect(
+                KvClientConfig.of(cluster.seed(0)), cluster::connect, () -> System.nanoTime() + skipped.get());
+        kv = new Kv(client, RequestOptions.DEFAULT.within(Duration.ofSeconds(100)));
+        kv.transact(transaction -> {
+            transaction.put("k", transaction.get("k").orElse("") + "mine");
+            if (runs.get() == 0) {
+                cluster.write("k", "other,");
+            }
+            skipped.addAndGet(
+                    Duration.ofSeconds(seconds[runs.getAndIncrement()]).toNanos());
+        });
+    }
+
+    @Test
+    void aTransactionRunsAgainAfterASlowFirstRun() {
+        transactSlowly(new AtomicInteger(), 45, 0);
+        assertThat(kv.get("k")).hasValue("other,mine");
+    }
+
+    @Test
+    void aRunThatEndsJustBeforeTheDeadlineIsNotCommitted() {
+        AtomicInteger runs = new AtomicInteger();
+        assertThatExceptionOfType(KvException.class)
+                .isThrownBy(() -> transactSlowly(runs, 48, 48))
+                .matches(error -> error.reason().equals("CONFLICT"));
+        assertThat(runs).hasValue(2);
+        assertThat(kv.get("k")).hasValue("other,");
     }
 
     @Test
