@@ -73,9 +73,9 @@ dashboards: ## Start Prometheus and Grafana for the cluster of "make run"
 	@build/dashboards
 
 # The JUnit extension contains the node, which is therefore built too.
-LIBRARIES = -Dmaven.test.skip=true -Pjavadoc -pl client,junit -am
+LIBRARIES = -Dmaven.test.skip=true -pl client,junit -am
 java-client: jdk ## Install the Java client and its JUnit extension into ~/.m2, and build examples/java-client
-	$(MVN) -q install $(LIBRARIES)
+	$(MVN) -q install -Pjavadoc $(LIBRARIES)
 	$(MVN) -q -f examples/java-client clean package
 
 DIST = target/kvcluster-$(VERSION)
@@ -156,7 +156,8 @@ examples-check: ## Build and test the Python and Go example clients
 #> SERVER=host:50051  also run the clients against this node
 	$(if $(KV_CREDENTIALS),KV_CREDENTIALS='$(KV_CREDENTIALS)') SERVER=$(SERVER) examples/clients/check.sh
 
-spring-check: java-client ## Build the Spring Boot example, and test it with the JUnit extension
+spring-check: jdk ## Build the Spring Boot example, and test it with the JUnit extension
+	$(MVN) -q install $(LIBRARIES)
 	$(MVN) -q -f examples/spring-boot package
 
 models-check: ## Check the TLA+ models (docs/development/models/README.md)
@@ -243,7 +244,7 @@ release-files: TOOLS = helm
 release-files: tools image-inputs dist ## Build the archive, the chart, the client and their checksums (target/release)
 #> REGISTRY=HOST/PATH  the chart defaults to the images there
 	@rm -rf target/client-repository
-	$(MVN) -q deploy -Dmaven.install.skip=true $(LIBRARIES) -DaltDeploymentRepository=release::file://$(CURDIR)/target/client-repository
+	$(MVN) -q deploy -Dmaven.install.skip=true -Pjavadoc $(LIBRARIES) -DaltDeploymentRepository=release::file://$(CURDIR)/target/client-repository
 	@build/release-files $(VERSION) '$(REGISTRY)'
 
 publish: ## Push and sign the saved images and the chart of a tagged commit, and draft its GitHub release

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes warm up before they take clients, except in an outage, and users see nothing of the warm-up's requests. */
 @Scenario
-@Tag(Scenario.TIER_2)
+@Tag(Scenario.LENGTHY)
 @Tag(Ability.NEEDS_KILL_9)
 final class WarmUpE2E {
     /** Long enough for the status to report the warm-up. */
