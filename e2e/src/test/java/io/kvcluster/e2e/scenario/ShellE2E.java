@@ -86,7 +86,7 @@ final class ShellE2E {
                 writes 200 shell/n
                 grep -o LOCK_LOST error
                 EOF
-                $LOCK --db 3 --ttl 1h --holder 'a b' shell/held -- bash job
+                kv lock --timeout 1m --db 3 --ttl 1h --holder 'a b' shell/held -- bash job
                 kv get shell/n --db 3; echo
                 kv put shell/n 1 --if-held || true
                 """)).contains("0 0 0 0 0 4 4 4 4 4 LOCK_LOST\n111", "--if-held needs $KV_LOCK_KEY");
