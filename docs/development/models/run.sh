@@ -18,6 +18,8 @@
 #   R:[PROPERTY]                    Recovery   part
 #   V:                              Votes      epochs
 #   X:                              Cut        quorum|raft
+#   H:[PROPERTY]                    Handover   onward|return epochs writes lost-disks
+#   E:                              Loops      none
 # PATH names a sequence of move phases that the model defines.
 # WRITES lists the writes in timestamp order: +E is a put in the cluster East, and -W a delete in West.
 jar=$(realpath "${1:?path of tla2tools.jar}"); want=${2:-.}; cd "$(dirname "$0")" || exit 2
@@ -33,6 +35,8 @@ semi="fence fenceFirst truncate ownEpoch lastEpoch reach"
 recovery="epochFence refuse mute stopServing neverJoin copyAll unanimous compare lastTerm"
 votes="everySet commitFirst recovery"
 cut="hold majorities leaders latestTerm durable spoilMajority restartSpoils confirmAfter"
+handover="ownTerm closingEntry unbroken leaderWaits followerWaits skipLate readySource transferLeavers lossResets proof"
+loops="ascending unlockKnown readWaits storedByAll"
 link_config() { # east-replicas west-replicas repair-from fault writes invariants
   local east=(D E F) west=(A B C) top=$((${#5} / 2)) from_west=() deletes=() v IFS=,
   for ((v = 1; v <= top; v++)); do
@@ -49,7 +53,7 @@ one() { # name numbers script minus expected
   case $script in
     T:*) module=Tombstone all=$tomb ;; W:*) module=Watermark all=$mark ;; C:*) module=Change all=$change ;; M:*) module=OwnMove all=$ownmove ;;
     K:*) module=Ownership all=$own ;;  S:*) module=Semisync all=$semi ;; R:*) module=Recovery all=$recovery ;; L:*) module=Link all=$link ;;
-    V:*) module=Votes all=$votes ;; X:*) module=Cut all=$cut ;;
+    V:*) module=Votes all=$votes ;; X:*) module=Cut all=$cut ;; H:*) module=Handover all=$handover ;; E:*) module=Loops all=$loops ;;
   esac
   for r in $all; do [[ $minus == *" $r "* ]] || rules+=", \"$r\""; done
   { printf 'CONSTANTS A = A\n B = B\n C = C\n Rules = {%s}\n' "${rules#, }"
@@ -59,7 +63,7 @@ one() { # name numbers script minus expected
         "$path" "$(sed 's/./&, /g; s/, $//' <<<"$old")" "$(sed 's/./&, /g; s/, $//' <<<"$new")" "$R" "$W" "$r1" "$w1" "$epochs" "$lost"
     fi
     [[ $script == [RW]:* ]] && printf ' D = D\n'
-    [[ $script != [KSCRWLVX]:* ]] && printf ' D = D\n Script <- %s\n' "${script#*:}"
+    [[ $script != [KSCRWLVXHE]:* ]] && printf ' D = D\n Script <- %s\n' "${script#*:}"
     [[ $module == Move ]] && printf ' R = %s\n W = %s\n MaxEpoch = %s\n MaxLost = %s\n Down = {%s}\n' "$R" "$W" "$epochs" "$lost" "$down"
     case $script in
       C:*)    printf 'SPECIFICATION Spec\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoStaleRead NoLoss)" ;;
@@ -74,6 +78,9 @@ one() { # name numbers script minus expected
       R:*)    printf ' Part = "%s"\nSPECIFICATION Spec\nINVARIANTS %s\n' "$R" "$([[ $script == R: ]] && echo NoLoss Sealed NoRevival Stopped BestLog || echo "${script#R:}")" ;;
       V:*)    printf ' MaxEpoch = %s\nSPECIFICATION Spec\nINVARIANT %s\n' "$R" "$([[ $expected == Vacuous ]] && echo Vacuous || echo KnowsLeaders)" ;;
       X:*)    printf ' D = D\n E = E\n Raft = %s\nSPECIFICATION Spec\nINVARIANT %s\n' "$([[ $R == raft ]] && echo TRUE || echo FALSE)" "$([[ $expected == Vacuous ]] && echo Vacuous || echo Ordered)" ;;
+      H:*)    printf ' Returns = %s\n MaxEpoch = %s\n MaxWrites = %s\n MaxLost = %s\nSPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$([[ $R == return ]] && echo TRUE || echo FALSE)" \
+                "$W" "$epochs" "$lost" "$([[ $script == H: ]] && echo NoLostUpdate NoStaleRead InOrder Available || echo "${script#H:}")" ;;
+      E:*)    printf 'SPECIFICATION Spec\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || echo NoLostUpdate Atomic NoLoss NoDeadlock)" ;;
       Live:*) printf 'SPECIFICATION LiveSpec\nPROPERTY Ends\n' ;;
       *)      printf 'SPECIFICATION Spec\nSYMMETRY Sym\nINVARIANTS %s\n' "$([[ $expected == Vacuous ]] && echo Vacuous || { [[ $minus == *lostGone* ]] && echo NoStaleRead || echo NoStaleRead NoLoss; })" ;;
     esac; } > "$work/$name.cfg"
