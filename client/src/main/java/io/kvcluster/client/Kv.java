@@ -8,9 +8,8 @@ import io.kvcluster.proto.kv.Reason;
 import io.kvcluster.ring.Ring;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * options and operations.
  */
 public final class Kv implements AutoCloseable {
-    private static final int PAGE_KEYS = 1000;
 
     private final KvClient client;
     private final RequestOptions options;
@@ -90,18 +88,14 @@ public final class Kv implements AutoCloseable {
      * of one moment. For more data than fits into memory, use {@link KvClient#values(ByteString, Duration)}.
      */
     public Map<String, String> getAll(String prefix) {
-        List<Map.Entry<ByteString, ByteString>> entries = new ArrayList<>();
-        ByteString after = ByteString.EMPTY;
-        do {
-            ValuePage page = switch (outsideTransaction().values(encode(prefix), after, PAGE_KEYS, options.timeout())) {
-                case KvClient.Answer.Got<ValuePage>(ValuePage found) -> found;
-                case KvClient.Answer.Failed<ValuePage>(String reason, String message) ->
-                    throw KvException.of(reason, message);
-            };
-            page.items().forEach(item -> entries.add(Map.entry(item.key(), item.value())));
-            after = page.next();
-        } while (!after.isEmpty());
-        return PlainValues.decode(entries);
+        try {
+            return PlainValues.decode(outsideTransaction()
+                    .values(encode(prefix), options.timeout())
+                    .map(item -> Map.entry(item.key(), item.value()))
+                    .toList());
+        } catch (PrefixReadException e) {
+            throw KvException.of(e.reason(), Objects.requireNonNull(e.getMessage()));
+        }
     }
 
     /** Writes a value that never expires. */
@@ -265,11 +259,10 @@ public final class Kv implements AutoCloseable {
     /** Under the other policies, a write without a causal context succeeds but does not replace the current values. */
     private void requireLastWriterWins() {
         Ring ring = client.ring().or(() -> client.awaitRing(options.timeout())).orElseThrow(this::notConnected);
-        String policy = ring.defaults().getConflictResolution();
-        if (policy.equals("Siblings") || policy.equals("Custom")) {
+        if (ring.keepsSiblings()) {
             throw new KvException(
                     Reason.NEEDS_LAST_WRITER_WINS.name(),
-                    "the cluster's conflict policy is " + policy
+                    "the cluster's conflict policy is " + ring.defaults().getConflictResolution()
                             + ", but Kv needs LastWriterWins; write with KvClient and a causal context",
                     false);
         }

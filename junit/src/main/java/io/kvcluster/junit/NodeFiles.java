@@ -19,6 +19,7 @@ record NodeFiles(Path directory) {
 
     /** Returns the JAR that starts the node. */
     Path unpack() throws IOException {
+        Files.createDirectories(directory.resolve("lib"));
         Path program = copy(PROGRAM);
         try (JarFile jar = new JarFile(program.toFile())) {
             for (String library : jar.getManifest()
@@ -33,7 +34,6 @@ record NodeFiles(Path directory) {
 
     private Path copy(String name) throws IOException {
         Path target = directory.resolve(name);
-        Files.createDirectories(directory.resolve("lib"));
         try (InputStream resource = NodeFiles.class.getResourceAsStream("node/" + name)) {
             if (resource == null) {
                 throw new IOException(

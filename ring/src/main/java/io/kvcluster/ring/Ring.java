@@ -108,6 +108,12 @@ public final class Ring {
         return table.getDefaults();
     }
 
+    /** Returns whether the conflict policy keeps concurrent values, so that replacing them needs a causal context. */
+    public boolean keepsSiblings() {
+        String policy = defaults().getConflictResolution();
+        return policy.equals("Siblings") || policy.equals("Custom");
+    }
+
     /** Returns the members in index order. */
     public List<Member> members() {
         return table.getMembersList();

@@ -7,7 +7,6 @@ import io.kvcluster.client.RequestOptions;
 import io.kvcluster.client.WriteOutcome;
 import io.kvcluster.ring.Ring;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Unconditional deletes that remove the current values under every conflict policy. */
@@ -30,9 +29,7 @@ final class Deletes {
 
     /** Returns whether the ring's conflict policy makes a write replace only the values that its context covers. */
     static boolean keepsSiblings(Optional<Ring> ring) {
-        return ring.map(known -> known.defaults().getConflictResolution())
-                .filter(Set.of("Siblings", "Custom")::contains)
-                .isPresent();
+        return ring.filter(Ring::keepsSiblings).isPresent();
     }
 
     CompletableFuture<WriteOutcome> delete(ByteString key) {
