@@ -229,11 +229,12 @@ final class Discovery {
     }
 
     private boolean isOfThisCluster(Ring ring, Node node) {
-        boolean other = nodes.topology()
-                .ring()
+        Topology topology = nodes.topology();
+        boolean sameAddress = topology.nodesByStore().containsValue(node);
+        boolean other = topology.ring()
                 .filter(known -> !known.clusterId().equals(ring.clusterId()))
                 // A container gets a new store whenever it is recreated without its volume.
-                .filter(known -> !(StandaloneRing.is(known) && StandaloneRing.is(ring)))
+                .filter(known -> !(sameAddress && StandaloneRing.is(known) && StandaloneRing.is(ring)))
                 .isPresent();
         if (other) {
             LOG.warn("{} belongs to another cluster (id {}); ignoring its ring", node, ring.clusterId());

@@ -192,6 +192,11 @@ final class NodePool implements AutoCloseable {
 
     /** Chooses an untried node that is healthy or at least responsive, otherwise any connected node, otherwise a seed. */
     Node chooseAny(Set<Node> tried) {
+        Topology known = topology.get();
+        if (known.ring().filter(StandaloneRing::is).isPresent()) {
+            // Any other seed has other data.
+            return known.nodesByStore().values().iterator().next();
+        }
         List<Node> ready = new ArrayList<>();
         for (Node node : membersAndSeeds()) {
             if (node.isReady()) {

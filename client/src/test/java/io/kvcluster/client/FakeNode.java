@@ -53,6 +53,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.RingTable;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.change.RingChange;
+import io.kvcluster.ring.change.StandaloneRing;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
@@ -64,6 +65,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -111,6 +113,8 @@ public final class FakeNode {
     final ClusterServiceGrpc.ClusterServiceImplBase cluster = new Cluster();
     public final FakeRepair repair = new FakeRepair(this);
     volatile int port;
+    private final Semaphore nodeLists = new Semaphore(0);
+    private volatile String storeId = "";
     private final FakeCluster owner;
     private final Map<ByteString, Stored> map = new ConcurrentHashMap<>();
     /** The version of each key's last put or delete. */
@@ -162,8 +166,21 @@ public final class FakeNode {
         return others;
     }
 
+    /** Has a permit for each request for the list of nodes, which ends a client's refresh of its ring. */
+    Semaphore nodeLists() {
+        return nodeLists;
+    }
+
     public String storeId() {
-        return String.format("%016x", 0xabc0 + index);
+        return storeId.isEmpty() ? String.format("%016x", 0xabc0 + index) : storeId;
+    }
+
+    /** Makes the only node of a cluster a standalone node with a new store. */
+    void becomeStandalone(String newStoreId) {
+        storeId = newStoreId;
+        owner.editRing(table -> table.setClusterId(StandaloneRing.clusterId(newStoreId))
+                .getMembersBuilder(0)
+                .setStoreId(newStoreId));
     }
 
     /** Sets the supplier that selects the behaviour of each key request. It may be called on any thread. */
@@ -806,6 +823,7 @@ public final class FakeNode {
 
         @Override
         public void getNodes(GetNodesRequest request, StreamObserver<GetNodesResponse> observer) {
+            nodeLists.release();
             GetNodesResponse.Builder response = GetNodesResponse.newBuilder()
                     .setRingEpoch(owner.ring().epoch())
                     .setAsked(name());
