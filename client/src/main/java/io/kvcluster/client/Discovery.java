@@ -37,8 +37,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Discovery {
     static final long TICK_MILLIS = 500;
-    static final GetRingRequest RING_REQUEST =
-            GetRingRequest.newBuilder().setIncludeLink(true).build();
+    static final GetRingRequest RING_REQUEST = GetRingRequest.newBuilder()
+            .setIncludeLink(true)
+            .setIncludeLogs(true)
+            .build();
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long FAST_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SLOW_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -166,7 +166,11 @@ public final class KvClient implements AutoCloseable {
     /** The asynchronous form of {@link #read}. */
     public CompletableFuture<Reading> readAsync(ByteString key, RequestOptions options) {
         return read(
-                targets.ofKey(key), key, options, Reading::of, failure -> Reading.of(Messages.readFailure(failure)));
+                targets.ofKey(key, options),
+                key,
+                options,
+                Reading::of,
+                failure -> Reading.of(Messages.readFailure(failure)));
     }
 
     /**
@@ -288,7 +292,7 @@ public final class KvClient implements AutoCloseable {
 
     /** The asynchronous form of {@link #get}. */
     public CompletableFuture<GetOutcome> getAsync(ByteString key, RequestOptions options) {
-        return getAsync(targets.ofKey(key), key, options);
+        return getAsync(targets.ofKey(key, options), key, options);
     }
 
     /**
@@ -720,7 +724,7 @@ public final class KvClient implements AutoCloseable {
                 engine,
                 isRepeatable(options) ? RetryingCall.Kind.REPEATABLE_WRITE : RetryingCall.Kind.WRITE,
                 method,
-                targets.ofKey(key),
+                targets.ofKey(key, options),
                 options.timeout(),
                 epoch -> engine.nodes().forwardsToLeader()
                         ? Messages.forwardingToLeader(request.apply(epoch))

@@ -132,6 +132,11 @@ final class NodePool implements AutoCloseable {
      * @param tried nodes on which this operation has failed; chosen only as a last resort
      */
     Node choose(byte[] key, Set<Node> tried) {
+        return choose(key, false, tried);
+    }
+
+    /** @param needsLeader the leader of the key's Raft log serves the request, so its preferred leader comes first */
+    Node choose(byte[] key, boolean needsLeader, Set<Node> tried) {
         Topology known = topology.get();
         if (known.ring().isPresent()) {
             Ring ring = known.ring().get();
@@ -140,7 +145,8 @@ final class NodePool implements AutoCloseable {
             if (leader != null && leader.isUsableAsLeader() && !tried.contains(leader)) {
                 return leader;
             }
-            List<Member> replicas = ring.replicas(partition);
+            List<Member> replicas =
+                    ring.replicas(needsLeader ? ring.log(partition).head() : partition);
             Node node = firstOf(replicas, known, tried, Node::isHealthy);
             node = node != null ? node : firstOf(ring.members(), known, tried, Node::isHealthy);
             node = node != null ? node : firstOf(replicas, known, tried, Node::isResponsive);

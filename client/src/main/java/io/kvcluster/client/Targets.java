@@ -7,12 +7,17 @@ import java.util.Set;
 /** Creates the node selection strategies for the different kinds of request. */
 record Targets(NodePool nodes) {
     /** Prefers the replicas of the key. */
-    RetryingCall.Target ofKey(ByteString key) {
+    RetryingCall.Target ofKey(ByteString key, RequestOptions options) {
+        return ofKey(key, options.level() == Level.STRONG);
+    }
+
+    /** @param needsLeader see {@link NodePool#choose(byte[], boolean, Set)} */
+    RetryingCall.Target ofKey(ByteString key, boolean needsLeader) {
         byte[] bytes = key.toByteArray();
         return new RetryingCall.Target() {
             @Override
             public Node choose(Set<Node> tried) {
-                return nodes.choose(bytes, tried);
+                return nodes.choose(bytes, needsLeader, tried);
             }
 
             @Override

@@ -136,7 +136,7 @@ final class TxnCalls {
                 engine,
                 kind,
                 KvServiceGrpc.getTxnMethod(),
-                targets.ofKey(txn.firstKey()),
+                targets.ofKey(txn.firstKey(), true),
                 options.timeout(),
                 epoch -> request.get()
                         .setRingEpoch(epoch)

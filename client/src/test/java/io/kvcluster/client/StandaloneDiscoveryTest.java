@@ -42,7 +42,7 @@ class StandaloneDiscoveryTest {
     void adoptsANewStoreAtTheSameAddress() throws InterruptedException {
         try (FakeCluster node = standalone("000000000000000a");
                 KvClient client = KvClient.connect(KvClientConfig.of(node.seed(0)))) {
-            assertThat(client.awaitRing(PATIENCE)).isPresent();
+            assertTrue(client.awaitRing(PATIENCE).isPresent());
 
             node.kill(0);
             node.node(0).becomeStandalone("000000000000000b");

@@ -68,8 +68,13 @@ public sealed interface Effect {
         }
     }
 
-    /** Start a state transfer: fetch the peer's records as of this position or later. */
-    record StartStateTransfer(String from, LogPosition upTo) implements Effect {}
+    /**
+     * Start a state transfer: fetch the peer's records as of this position or later.
+     *
+     * @param maySkip a commit quorum of other members has those records. The host may then report the transfer as complete at once,
+     *     and fetch them while it is {@link Event.Restoring}.
+     */
+    record StartStateTransfer(String from, LogPosition upTo, boolean maySkip) implements Effect {}
 
     /** The leader or the term changed. The peer is null while no leader is known. */
     record LeaderChanged(@Nullable String peer, Term term) implements Effect {}

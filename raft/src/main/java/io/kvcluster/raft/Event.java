@@ -50,6 +50,12 @@ public sealed interface Event {
     /** The state transfer requested by an {@link Effect.StartStateTransfer} is complete and durable. Ignored unless it reached {@link Raft#transferTarget}. */
     record StateTransferred(LogPosition upTo) implements Event {}
 
+    /**
+     * Whether this replica has skipped entries whose records it still lacks. It votes and accepts later entries as usual, but
+     * leads only until another member can.
+     */
+    record Restoring(boolean restoring) implements Event {}
+
     /** A client is waiting and no leader is known: campaign now instead of at the election timeout. */
     record Campaign() implements Event {}
 

@@ -14,6 +14,7 @@ final class Follower implements Role {
     private boolean voted;
 
     private @Nullable LogPosition requestedTransfer;
+    private boolean maySkip;
     private long minMatchIndex;
 
     /** @param leader null if no leader is known */
@@ -202,7 +203,7 @@ final class Follower implements Role {
     }
 
     private Message appended(long match, long round) {
-        return new Message.Appended(state.term(), match, round, state.replicaState());
+        return new Message.Appended(state.term(), match, round, state.reportedState());
     }
 
     private void reject(String from, Message.Append message) {
@@ -211,17 +212,18 @@ final class Follower implements Role {
         state.sendWhenStateIsDurable(
                 from,
                 new Message.Rejected(
-                        state.term(), at, there, state.log.lastIndex(), message.round(), state.replicaState()));
+                        state.term(), at, there, state.log.lastIndex(), message.round(), state.reportedState()));
     }
 
     // --- state transfer
 
     private Follower handleStateTransfer(String from, Message.StateTransfer copy) {
         boolean here = copy.upTo().index() <= state.commitIndex() || state.log.has(copy.upTo());
-        if (!here && !copy.upTo().equals(requestedTransfer)) {
+        if (!here && (!copy.upTo().equals(requestedTransfer) || (copy.maySkip() && !maySkip))) {
+            maySkip = copy.maySkip();
             requestedTransfer = copy.upTo();
             state.transferTarget = copy.upTo();
-            state.emit(new Effect.StartStateTransfer(from, copy.upTo()));
+            state.emit(new Effect.StartStateTransfer(from, copy.upTo(), maySkip));
         }
         state.sendWhenStateIsDurable(
                 from, appended(here ? Math.min(copy.upTo().index(), state.disk.durable()) : 0, copy.round()));

@@ -78,16 +78,22 @@ final class Leader implements Role {
     // --- client requests
 
     void propose(List<Integer> sizes) {
-        if (transferee != null) {
-            state.emit(new Effect.Refused(Effect.Refused.Cause.NOT_THE_LEADER));
-        } else if (isFull()) {
-            state.emit(new Effect.Refused(Effect.Refused.Cause.OVERLOADED));
+        Effect.Refused.Cause why = refusal();
+        if (why != null) {
+            state.emit(new Effect.Refused(why));
         } else {
             for (int bytes : sizes) {
                 state.append(new Entry(state.term(), bytes));
                 uncommittedBytes += bytes;
             }
         }
+    }
+
+    Effect.Refused.@Nullable Cause refusal() {
+        if (transferee != null) {
+            return Effect.Refused.Cause.NOT_THE_LEADER;
+        }
+        return isFull() ? Effect.Refused.Cause.OVERLOADED : null;
     }
 
     private boolean isFull() {
@@ -203,7 +209,7 @@ final class Leader implements Role {
     }
 
     /**
-     * Transfers leadership in four cases: this replica is leaving the group; its disk is full and the others can accept
+     * Transfers leadership in four cases: this replica is leaving the group, or is restoring; its disk is full and the others can accept
      * writes; it warms up and the warm members can commit; or the partition's first replica has been back for a while.
      * The last case balances leaders across nodes and lets clients find them directly. The delay is shorter if the first
      * replica only missed the first election under a ring.
@@ -213,7 +219,7 @@ final class Leader implements Role {
             return;
         }
         List<String> next = state.members.sets().getLast().voters();
-        boolean leaving = !next.contains(state.self);
+        boolean leaving = !next.contains(state.self) || state.restoring;
         boolean full = state.fullDisks.contains(state.self);
         boolean yields = full && state.members.canCommit(member -> !state.fullDisks.contains(member));
         List<String> successors = leaving || yields ? state.warmFirst(next) : betterLeaders(next);
@@ -221,6 +227,7 @@ final class Leader implements Role {
             if ((leaving || (full && !yields) || !state.fullDisks.contains(voter))
                     && !voter.equals(state.self)
                     && progress(voter).isComplete()
+                    && !progress(voter).isRestoring()
                     && progress(voter).respondedWithin(1, state.now)
                     && progress(voter).matchIndex() >= state.commitIndex()) {
                 transferTo(voter);
@@ -321,7 +328,7 @@ final class Leader implements Role {
         switch (message) {
             case Message.Appended appended -> {
                 if (recordResponse(from, appended.replica(), appended.round())) {
-                    progress(from).appended(appended.match());
+                    progress(from).appended(appended.match(), appended.replica().restoring());
                 }
             }
             case Message.Rejected rejected -> {
@@ -494,7 +501,19 @@ final class Leader implements Role {
             return;
         }
         progress.recordSent(state.commitIndex(), reads.latest(), state.now);
-        state.send(member, new Message.StateTransfer(state.term(), place, reads.latest()));
+        state.send(
+                member,
+                new Message.StateTransfer(state.term(), place, reads.latest(), hasQuorumWithRecords(place.index())));
+    }
+
+    /**
+     * <b>Must</b>: a member skips entries only if a commit quorum has them without a gap. It also drops the earlier entries
+     * that it has not applied, for which it may have been a part of the quorum.
+     */
+    private boolean hasQuorumWithRecords(long index) {
+        return state.isCommitQuorum(member -> member.equals(state.self)
+                ? !state.restoring && ownMatchIndex() >= index
+                : progress(member).gaplessIndex() >= index);
     }
 
     private void maybeSendTimeoutNow() {

@@ -76,8 +76,14 @@ public sealed interface Message {
     /**
      * The leader has compacted entries that the receiver needs. The receiver must fetch the records as of this position
      * or later.
+     *
+     * @param maySkip see {@link Effect.StartStateTransfer}
      */
-    record StateTransfer(Term term, LogPosition upTo, long round) implements Message {}
+    record StateTransfer(Term term, LogPosition upTo, long round, boolean maySkip) implements Message {
+        public StateTransfer(Term term, LogPosition upTo, long round) {
+            this(term, upTo, round, false);
+        }
+    }
 
     /** Tells an up-to-date follower to start an election immediately (section 3.10 of the thesis). */
     record TimeoutNow(Term term) implements Message {}
@@ -90,8 +96,13 @@ public sealed interface Message {
      *
      * @param generation the data generation, which increases whenever the replica loses data
      * @param complete false from a data loss until a leader has restored the replica
+     * @param restoring see {@link Event.Restoring}; always false in a disk write
      */
-    record ReplicaState(long generation, boolean complete) {
+    record ReplicaState(long generation, boolean complete, boolean restoring) {
+        public ReplicaState(long generation, boolean complete) {
+            this(generation, complete, false);
+        }
+
         public static final ReplicaState INITIAL = new ReplicaState(0, true);
     }
 }

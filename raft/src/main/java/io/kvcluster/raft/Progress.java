@@ -15,6 +15,9 @@ final class Progress {
 
     /** The last index that is known to be durable on the member. */
     private long matchIndex;
+
+    /** As {@link #matchIndex}, from the responses of a member that was not restoring. */
+    private long gaplessIndex;
     /** The index of the next entry to send. */
     private long nextIndex;
     /** Only one append is in flight until the leader has found where the two logs match. */
@@ -53,6 +56,14 @@ final class Progress {
 
     long matchIndex() {
         return matchIndex;
+    }
+
+    long gaplessIndex() {
+        return gaplessIndex;
+    }
+
+    boolean isRestoring() {
+        return replica.restoring();
     }
 
     long nextIndex() {
@@ -153,6 +164,7 @@ final class Progress {
         }
         if (reported.generation() > replica.generation()) {
             matchIndex = 0;
+            gaplessIndex = 0;
             restoredAtIndex = lastIndex;
             probeFrom(nextIndex);
         }
@@ -162,7 +174,8 @@ final class Progress {
         return true;
     }
 
-    void appended(long index) {
+    void appended(long index, boolean restoring) {
+        gaplessIndex = restoring ? gaplessIndex : Math.max(gaplessIndex, index);
         matchIndex = Math.max(matchIndex, index);
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         while (!inFlight.isEmpty() && inFlight.element().last() <= matchIndex) {

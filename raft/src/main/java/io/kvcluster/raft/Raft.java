@@ -62,6 +62,7 @@ public final class Raft {
                 become(role.persisted());
             }
             case Event.StateTransferred(LogPosition upTo) -> state.completeStateTransfer(upTo);
+            case Event.Restoring(boolean restoring) -> state.restoring = restoring;
             case Event.Campaign _ -> become(role.campaignNow());
             case Event.Compact(long upTo, Event.LeftBehind lacking) ->
                 state.compact(
@@ -266,9 +267,19 @@ public final class Raft {
         return state.replicaState().complete();
     }
 
+    /** See {@link Event.Restoring}. */
+    public boolean isRestoring() {
+        return state.restoring;
+    }
+
     /** Whether this replica leads and has committed an entry of its term, so that it can serve reads. */
     public boolean servesReads() {
         return role instanceof Leader leader && leader.mayRead();
+    }
+
+    /** Why a proposal would be refused now; null if it would be appended. */
+    public Effect.Refused.@Nullable Cause refusal() {
+        return role instanceof Leader leader ? leader.refusal() : Effect.Refused.Cause.NOT_THE_LEADER;
     }
 
     /** Whether this replica is asking for pre-votes or votes. */

@@ -22,6 +22,7 @@ final class RaftState {
     int timeoutFactor = 1;
     Set<String> fullDisks = Set.of();
     Set<String> warmingUp = Set.of();
+    boolean restoring;
     /** The position of the latest state transfer, until it completes. */
     @Nullable LogPosition transferTarget;
 
@@ -162,6 +163,13 @@ final class RaftState {
 
     Message.ReplicaState replicaState() {
         return replicaState;
+    }
+
+    /** The state for responses. */
+    Message.ReplicaState reportedState() {
+        return restoring
+                ? new Message.ReplicaState(replicaState.generation(), replicaState.complete(), true)
+                : replicaState;
     }
 
     void markRestored() {

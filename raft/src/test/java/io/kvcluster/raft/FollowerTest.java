@@ -109,7 +109,8 @@ class FollowerTest {
     void aStateTransferIsAcknowledgedOnlyOnceTheNewLogStartIsDurable() {
         ScriptedReplica b = new ScriptedReplica("b", THREE, stored(term(2), entries(1, 1, 1, 1, 1, 1)));
         Message.StateTransfer request = new Message.StateTransfer(term(2), position(4, 2), 0);
-        assertThat(b.receive("a", request).effects()).contains(new Effect.StartStateTransfer("a", position(4, 2)));
+        assertThat(b.receive("a", request).effects())
+                .contains(new Effect.StartStateTransfer("a", position(4, 2), false));
 
         b.stallDisk();
         b.step(new Event.StateTransferred(position(4, 2)));

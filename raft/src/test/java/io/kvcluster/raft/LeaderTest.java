@@ -142,7 +142,7 @@ class LeaderTest {
         a.propose(1, 1);
         a.acknowledge("b");
         a.step(new Event.Compact(3, Event.LeftBehind.ANY));
-        Message.StateTransfer request = new Message.StateTransfer(term(1), position(3, 1), 0);
+        Message.StateTransfer request = new Message.StateTransfer(term(1), position(3, 1), 0, true);
 
         assertThat(a.step(new Event.LinkLost("c")).sentTo("c", Message.StateTransfer.class))
                 .containsExactly(request);
@@ -151,6 +151,17 @@ class LeaderTest {
 
         a.acknowledge("c");
         assertThat(resentAfter(a.propose(1), "c")).containsExactly(3L);
+    }
+
+    @Test
+    void aMemberMaySkipEntriesOnlyIfACommitQuorumHasThemWithoutAGap() {
+        ScriptedReplica a = leader("a", THREE);
+        a.propose(1, 1);
+        a.receive("b", new Message.Appended(term(1), 3, 0, new Message.ReplicaState(0, true, true)));
+        a.step(new Event.Compact(3, Event.LeftBehind.ANY));
+
+        assertThat(a.step(new Event.LinkLost("c")).sentTo("c", Message.StateTransfer.class))
+                .containsExactly(new Message.StateTransfer(term(1), position(3, 1), 0, false));
     }
 
     /** An overloaded node drops large messages. While member c is lost, nothing commits until b has the entry. */

@@ -32,7 +32,7 @@ class ProgressTest {
         assertThat(progress.awaits(0))
                 .as("the position that precedes the entries in flight")
                 .isTrue();
-        progress.appended(100);
+        progress.appended(100, false);
         assertThat(progress.awaits(100)).isTrue();
     }
 
@@ -50,7 +50,7 @@ class ProgressTest {
                     .isEqualTo(1);
         }
         sendAll(now);
-        progress.appended(100);
+        progress.appended(100, false);
         Message.Append more = new Message.Append(
                 TERM, new LogPosition(100, TERM), Collections.nCopies(10, new Entry(TERM, 1)), 0, 0, 0, 0);
         progress.sent(more, 10, now);

@@ -260,7 +260,7 @@ final class SimReplica {
             }
             case Effect.Readable(long index, List<Long> tokens) ->
                 tokens.forEach(token -> world.checkReadIndex(this, token, index));
-            case Effect.StartStateTransfer(String from, LogPosition upTo) -> transferState(from, upTo);
+            case Effect.StartStateTransfer(String from, LogPosition upTo, boolean _) -> transferState(from, upTo);
             case Effect.LeaderChanged(String peer, Term term) -> world.checkSingleLeader(this, peer, term);
             case Effect.ReadsFailed _, Effect.Refused _ -> {}
         }

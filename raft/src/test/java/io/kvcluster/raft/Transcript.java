@@ -127,7 +127,7 @@ final class Transcript {
                 print(name, "lets " + tokens + " read what is applied up to " + index);
             case Effect.ReadsFailed(List<Long> tokens) -> print(name, "cannot confirm " + tokens);
             case Effect.Refused(Effect.Refused.Cause why) -> print(name, "refuses: " + why);
-            case Effect.StartStateTransfer(String from, LogPosition upTo) -> {
+            case Effect.StartStateTransfer(String from, LogPosition upTo, boolean _) -> {
                 print(name, "needs the records of " + from + " up to " + upTo);
                 step(name, new Event.StateTransferred(upTo));
             }

@@ -52,6 +52,11 @@ public record ProtocolLevel(int version) {
         return version >= 18;
     }
 
+    /** Partitions can share a Raft log. An older node rejects such a ring. */
+    public boolean hasSharedLogs() {
+        return version >= 18;
+    }
+
     /** The ring can ask the members to count their siblings. An older node rejects such a ring. */
     public boolean hasSiblingChecks() {
         return version >= 18;

@@ -7,6 +7,8 @@ import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.RingTable;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** A validated ring table with precomputed replica lookups. Immutable and thread-safe. */
@@ -26,6 +30,9 @@ public final class Ring {
     private final List<List<Member>> replicasByPartition;
     private final List<MoveMembers> moveMembersByPartition;
     private final RingLink link;
+    private final List<LogName> logByPartition;
+    private final int[] replicaSetByPartition;
+    private final SortedMap<LogName, List<Integer>> partitionsByLog = new TreeMap<>();
 
     /** The member lists of a moving partition. All three equal the replica list if the partition is not moving. */
     private record MoveMembers(List<Member> target, List<Member> holders, List<Member> readers) {}
@@ -53,6 +60,24 @@ public final class Ring {
         }
         this.replicasByPartition = List.copyOf(replicas);
         this.moveMembersByPartition = List.copyOf(moving);
+        this.logByPartition = IntStream.range(0, partitions.length)
+                .mapToObj(p -> LogName.of(p, partitions[p]))
+                .toList();
+        for (int p = 0; p < partitions.length; p++) {
+            partitionsByLog.computeIfAbsent(log(p), unused -> new ArrayList<>()).add(p);
+            if (isHandedOver(p)) {
+                partitionsByLog
+                        .computeIfAbsent(previousLog(p), unused -> new ArrayList<>())
+                        .add(p);
+            }
+        }
+        Map<ReplicaSetting, Integer> sets = new HashMap<>();
+        this.replicaSetByPartition = IntStream.range(0, partitions.length)
+                .map(p -> moves(p) || needs(p).commit() != majority(p)
+                        ? -1
+                        : sets.computeIfAbsent(ReplicaSetting.of(partitions[p]), unused -> p))
+                .toArray();
+        partitionsByLog.replaceAll((unused, ofLog) -> List.copyOf(ofLog));
     }
 
     private static MoveMembers moveMembers(Move move, List<Member> current, Map<Integer, Member> byIndex) {
@@ -184,6 +209,41 @@ public final class Ring {
             }
         }
         return false;
+    }
+
+    // Raft logs
+
+    /** Returns the Raft log that orders the partition's writes. */
+    public LogName log(int partition) {
+        return logByPartition.get(partition);
+    }
+
+    /**
+     * Returns the lowest partition that can share a Raft log with this one. Returns -1 while it moves, and if its commit quorum
+     * is not a majority: with one member down, its handover could not finish, and would block a change of that quorum.
+     */
+    public int replicaSet(int partition) {
+        return replicaSetByPartition[partition];
+    }
+
+    /** Returns whether the partition is passing from one Raft log to another. */
+    public boolean isHandedOver(int partition) {
+        return partitions[partition].hasPreviousLog();
+    }
+
+    /** Returns the log that the partition is leaving. Meaningful only if {@link #isHandedOver} is true. */
+    public LogName previousLog(int partition) {
+        return LogName.of(partitions[partition].getPreviousLog());
+    }
+
+    /** Returns all logs in the order of their heads, including those that partitions are leaving. */
+    public Set<LogName> logs() {
+        return Collections.unmodifiableSet(partitionsByLog.keySet());
+    }
+
+    /** Returns the log's partitions in ascending order. Empty if the ring does not name the log. */
+    public List<Integer> partitionsOf(LogName log) {
+        return partitionsByLog.getOrDefault(log, List.of());
     }
 
     // Partition moves

@@ -8,6 +8,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.kvcluster.proto.ring.ClusterLink;
 import io.kvcluster.proto.ring.Defaults;
 import io.kvcluster.proto.ring.LinkRole;
+import io.kvcluster.proto.ring.LogId;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberDelay;
 import io.kvcluster.proto.ring.MemberState;
@@ -231,7 +232,20 @@ public final class RingJson {
             writeSingleLeader(out, move.getSingleLeader());
             out.append('}');
         }
+        if (partition.hasLog()) {
+            writeLog(out, "log", partition.getLog());
+        }
+        if (partition.hasPreviousLog()) {
+            writeLog(out, "previousLog", partition.getPreviousLog());
+        }
         out.append('}');
+    }
+
+    private static void writeLog(StringBuilder out, String name, LogId log) {
+        out.append(", \"").append(name).append("\": {");
+        field(out, "head", Integer.toUnsignedLong(log.getHead()))
+                .append(log.getShared() ? ", \"shared\": true, " : ", ");
+        field(out, "epoch", log.getEpoch()).append('}');
     }
 
     /** Omits the field when false, so that the hash matches that of older releases. */

@@ -291,11 +291,14 @@ final class RingRules {
         table.getMembersList().forEach(member -> members.add(member.getIndex()));
         for (int p = 0; p < count && !hasMaxProblems(); p++) {
             checkPartition("partitions[" + p + "]", table.getPartitions(p), members);
+            LogRules.problemOf(table, p).filter(unused -> !hasMaxProblems()).ifPresent(problems::add);
         }
     }
 
     private void checkPartition(String field, Partition partition, Set<Integer> members) {
         rejectUnknownFields(field, partition);
+        rejectUnknownFields(field + ".log", partition.getLog());
+        rejectUnknownFields(field + ".previousLog", partition.getPreviousLog());
         checkReplicas(field, partition.getReplicasList(), partition.getRead(), partition.getWrite(), members);
         require(
                 partition.getChangedEpoch() >= 1

@@ -61,6 +61,7 @@ import io.kvcluster.node.replica.PartitionReplica;
 import io.kvcluster.node.replica.ReplicaEvents;
 import io.kvcluster.node.replica.Replicas;
 import io.kvcluster.node.replica.StoreEventRouter;
+import io.kvcluster.node.replica.StoredIndex;
 import io.kvcluster.node.replica.TimestampSuffix;
 import io.kvcluster.node.resolver.Resolvers;
 import io.kvcluster.node.seams.Archive;
@@ -504,13 +505,13 @@ public final class NodeCore {
             }
 
             @Override
-            public long appliedIndex(int partition) {
-                return groups.applied(partition);
+            public StoredIndex storedIndex(int partition) {
+                return groups.storedIndex(partition);
             }
 
             @Override
-            public void onStateTransferred(int partition, long peerApplied) {
-                groups.onRepairCompleted(partition, peerApplied);
+            public void onStateTransferred(int partition, String peer, StoredIndex copied) {
+                groups.onRepairCompleted(partition, peer, copied);
             }
 
             @Override

@@ -209,7 +209,8 @@ final class NodeProcesses implements AutoCloseable {
                         .build(),
                 Integer.getInteger(WRITE_QUORUM_PROPERTY) != null,
                 ProtocolLevel.NEWEST));
-        push.setRing(((RingChange.Created) made).ring().table());
+        push.setRing(
+                RingChange.withSharedLogs(((RingChange.Created) made).ring()).table());
         for (int node = 0; node < nodes; node++) {
             PushRingResponse response = admin(node).pushRing(push.build());
             if (response.getVerdict() != PushRingResponse.Verdict.ACCEPTED) {

@@ -88,13 +88,14 @@ public enum PlantedFault {
 
     // --- transactions
     TXN_IGNORES_UNCOMMITTED_ENTRY(
-            patch("transaction.LeaderTransaction", "long index = term.log.lastIndex();", "long index = 0;")),
+            patch("transaction.LeaderTransaction", "term.log.afterWholeLog(", "term.log.afterReadIndex(")),
     TXN_SKIPS_READ_INDEX(
-            patch("transaction.LeaderTransaction", "term.log.afterReadIndex(this,", "term.log.runInAnyTerm(")),
+            patch("transaction.LeaderTransaction", "term.log.afterWholeLog(this,", "term.log.runInAnyTerm(")),
     TXN_RESPONDS_IN_ANY_TERM(patch(
-            "transaction.LeaderTransaction",
-            "onTermEnded() { refused(LeaderRefusal.NOT_THE_LEADER);",
-            "onTermEnded() {")),
+                    "transaction.LeaderTransaction",
+                    "onTermEnded() { refused(LeaderRefusal.NOT_THE_LEADER);",
+                    "onTermEnded() {")
+            .and(patch("consensus.LeaderExecutor", "started != null && started.log().isOpen()", "started != null"))),
     TXN_KEEPS_EXPIRED_VALUE(patch(
             "transaction.KeyLoad",
             "setExpiresAtMillis(latest.expiryMillis())",
@@ -114,7 +115,8 @@ public enum PlantedFault {
     RESERVATION_NEVER_ENDS(
             patch("transaction.Participant", "reserved && result.getStatus() != Status.PENDING", "result == null")),
     RELEASE_LOCKED_KEY(patch("consensus.LeaderExecutor", "&& term.gate().isFree(key)", "")),
-    PROMISE_PASSES_LOCK(patch("replica.RaftStateMachine", "{oldestOccupiedSlot()}", "{Long.MAX_VALUE}")),
+    PROMISE_PASSES_LOCK(
+            patch("replica.RaftStateMachine", "Math.min(oldestOccupiedSlot(),", "Math.min(Long.MAX_VALUE,")),
     LOCK_ABSENT_KEY_WITHOUT_RECORD(
             patch("transaction.Participant", "load.meta(key).ownership() != KeyOwnership.OWNED", "key == null")),
     REPORT_UNCOMMITTED_LOCK(patch(
@@ -123,7 +125,7 @@ public enum PlantedFault {
             "transaction.LeaderTransaction",
             "term.slots.take(slot);",
             "term.slots.take(slot); new Commit(effects, slot, decision).committed();")),
-    LOAD_UNCOMMITTED_SLOTS(patch("transaction.Slots", "term.log.lastIndex()", "0")),
+    LOAD_UNCOMMITTED_SLOTS(patch("transaction.Slots", "term.log.whenInheritedAreCommitted(", "term.log.run(")),
     REPORT_UNCOMMITTED_FINISH(
             patch("transaction.Participant", "lock.waiting.add(request);", "request.respond(Status.DONE);")),
     REPORT_FINISH_WITHOUT_READ_INDEX(
@@ -281,10 +283,8 @@ public enum PlantedFault {
             "included.set(replica.partition.number()); if (isWorthSaving(replica)) {")),
     POLL_OMITS_UNAPPLIED_ENTRIES(patch("feed.journal.LoopPoll", "!poll.request().getIncludeUnapplied()", "true")),
     REPORT_WITHOUT_WHOLE_LOG(patch("feed.journal.LoopJournal", "&& setup.groups().hasWholeLog(partition)", "")),
-    REPORT_WHILE_LOADING_LOG(patch(
-            "consensus.LoopRaftGroups",
-            "!recovery.isOpening(partition) : hosted.replica().isComplete()",
-            "true : hosted.replica().isComplete()")),
+    REPORT_WHILE_LOADING_LOG(
+            patch("consensus.LoopShares", "log.isWhole() : logs.isDormant(partition)", "log.isWhole() : true")),
     COMPLETE_ROUND_WITHOUT_LEADER(patch(
                     "feed.Rounds",
                     "cursor.confirmedRound == current);",
@@ -411,6 +411,20 @@ public enum PlantedFault {
     QUIESCE_WITH_WRITES_IN_FLIGHT(patch("link.Links", "count == 0", "true")),
     SECONDARY_ACCEPTS_WRITES(patch("coordinator.WriteRestrictions", "!multiWriter && link.isSecondary()", "false")),
     MULTI_WRITER_KEY_ALLOWS_STRONG(patch("coordinator.WriteRestrictions", "multiWriter && strong", "false")),
+
+    // --- shared logs
+    START_BEFORE_HANDOVER(patch("consensus.GroupRecovery", "host.isHandedOverTo(log)", "ring != null")),
+    CLOSE_BEFORE_LAST_ENTRY(patch("consensus.RaftReplica", "&& hasStoredEntryOf(successorEpoch)", "")
+            .and(patch(
+                    "consensus.RaftReplica",
+                    "step(new Event.MembershipChanged(next));",
+                    "step(new Event.MembershipChanged(next)); closeIfHandedOver();"))),
+    MISSED_HANDOVER_COUNTS(
+            patch("consensus.GroupRecovery", "PersistedGroup.afterMissedHandover(", "PersistedGroup.afterHandover(")),
+    SERVE_WITH_GAP(patch("consensus.PartitionLog", "return servesFrom > 0 || restoring;", "return servesFrom > 0;")),
+    RESTART_FORGETS_GAP(patch("consensus.RaftReplica", "state.setGap(gap)", "state.setGap(gap).clearGap()")),
+    UNLOCK_BEFORE_ENTRY_IS_KNOWN(patch(
+            "transaction.LeaderTransaction", "localLocks.clear(); if (decision != null)", "if (decision != null)")),
 
     // --- reverts of earlier fixes
     MOVE_IGNORES_INCOMPLETE_REPLICA(patch(

@@ -97,7 +97,7 @@ public final class RedisUsage {
         if (scripts || !Collections.disjoint(commands, Set.of("exec", "mset", "del", "unlink"))) {
             fields.put(
                     "splitLargeTransactions",
-                    "only if an EXEC, MSET, DEL or UNLINK has more than 128 keys, or a script deletes that many, and it need not be atomic");
+                    "only if an EXEC, MSET, DEL or UNLINK has more than 4096 keys, or a script deletes more than 128, and it need not be atomic");
         }
         return fields;
     }

@@ -179,6 +179,17 @@ final class RingOperator {
         return next instanceof RingMachine.Settled;
     }
 
+    /** Advances the handover to shared Raft logs by one step. Returns true if it has ended. */
+    boolean shareLogs() {
+        List<StoreReport> reports = IntStream.range(0, Members.COUNT)
+                .mapToObj(member -> report(status(member)))
+                .toList();
+        if (RingMachine.shareLogs(ring, new MemberReports(reports), true) instanceof RingMachine.Changed changed) {
+            push(changed.ring());
+        }
+        return ring.logs().size() == 1;
+    }
+
     private static StoreReport report(NodeStatus status) {
         return new StoreReport(
                 status.getStoreId(),

@@ -87,6 +87,8 @@ final class RollingUpgradeIT {
             restart(0, Release.current(), callers);
             restart(0, previous, callers);
             upgrade(callers, () -> {});
+            await("the partitions share a Raft log").atMost(PATIENCE).until(operator::shareLogs);
+            callers.forEach(Caller::awaitMore);
 
             stopped.set(true);
             int sent = transfers.finish();

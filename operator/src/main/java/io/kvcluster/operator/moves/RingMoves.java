@@ -1,6 +1,7 @@
 package io.kvcluster.operator.moves;
 
 import io.kvcluster.crd.KvClusterStatus;
+import io.kvcluster.operator.nodeadmin.NodeReport;
 import io.kvcluster.operator.observation.Check;
 import io.kvcluster.operator.observation.Observation;
 import io.kvcluster.operator.observation.PodView;
@@ -69,10 +70,11 @@ public final class RingMoves {
     private Decision decide() {
         boolean matchesSpec = DesiredMembers.isFulfilled(observation, ring);
         waits.addAll(DownMembers.blockedReplacements(observation, ring));
-        if (matchesSpec && !isOperationInProgress()) {
-            return new Decision(Optional.empty(), List.of(), waits, new MoveProgress.Complete());
-        }
         Optional<Wait> twins = StoreReports.duplicateStores(observation);
+        if (matchesSpec && !isOperationInProgress()) {
+            return new Decision(
+                    twins.isEmpty() ? shareLogs() : Optional.empty(), List.of(), waits, new MoveProgress.Complete());
+        }
         if (twins.isPresent()) {
             return new Decision(Optional.empty(), List.of(), twins.stream().toList(), new MoveProgress.Unknown());
         }
@@ -88,6 +90,23 @@ public final class RingMoves {
                 : RemainingMoves.calculate(
                         observation, ring, desired.wanted(), reports, next.isPresent() ? "" : waitingFor(made));
         return new Decision(next, marks, waits, progress);
+    }
+
+    /** The cluster serves throughout, and no other change depends on this, so it is not an operation. */
+    private Optional<Next> shareLogs() {
+        List<NodeReport.PartitionHealth> all = ring.members().stream()
+                .flatMap(member -> observation.report(member).flatMap(NodeReport::health).stream())
+                .toList();
+        // Must: a shared log waits for all its predecessors, so one that is stuck would stop the other partitions.
+        boolean working = all.stream()
+                .allMatch(health -> !health.catchingUp()
+                        && health.leaderless().isEmpty()
+                        && health.incomplete().isEmpty()
+                        && health.stalled().isEmpty());
+        return next(RingMachine.shareLogs(
+                ring,
+                StoreReports.of(observation),
+                working && all.stream().anyMatch(NodeReport.PartitionHealth::usesRaft)));
     }
 
     /**
@@ -226,7 +245,8 @@ public final class RingMoves {
     }
 
     private boolean concernsRunningMove(RingMachine.Wait wait) {
-        return wait instanceof RingMachine.PartitionWait about && ring.moves(about.partition());
+        return wait instanceof RingMachine.PartitionWait about
+                && (ring.moves(about.partition()) || ring.isHandedOver(about.partition()));
     }
 
     private static String firstOf(List<Wait> waits) {

@@ -793,8 +793,9 @@ final class ClusterSimulator {
                         ? Phase.SERVING
                         : Phase.WAITING_FOR_RING;
                 told.copies = copies(ring, store);
-                told.groups = ring.moving().stream()
-                        .map(partition -> new GroupReport(partition, ring.changedEpoch(partition), false))
+                told.groups = IntStream.range(0, ring.partitions())
+                        .filter(partition -> ring.moves(partition) || ring.isHandedOver(partition))
+                        .mapToObj(partition -> new GroupReport(partition, ring.changedEpoch(partition), false))
                         .toList();
                 told.link = link.report(ring, store.id);
                 told.restore = imports.report(pod).filter(_ -> ring.isLoading());

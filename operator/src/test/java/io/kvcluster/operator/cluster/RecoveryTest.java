@@ -11,6 +11,8 @@ import io.kvcluster.operator.observation.ReportBuilder;
 import io.kvcluster.operator.resources.Labels;
 import io.kvcluster.operator.resources.SecuritySetup;
 import io.kvcluster.proto.ring.Member;
+import io.kvcluster.ring.LogName;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -202,6 +204,19 @@ class RecoveryTest {
                 .contains("exclude permanently: none.", "writes: 3 (3-4, 9).");
 
         assertRebuilt(confirm(stage, "1"), 0);
+    }
+
+    @Test
+    void partitionsShareALogOnlyWhileAllTheirGroupsWork() {
+        Set<Integer> stuck = new HashSet<>(Set.of(3));
+        ClusterSimulator stage = ClusterSimulator.settled(THREE)
+                .modifyReports(reporting((_, told) -> told.health =
+                        Optional.of(new PartitionHealth(stuck, Set.of(), Set.of(), Set.of(), true, false))));
+        assertThat(stage.run().ring().logs()).noneMatch(LogName::shared);
+
+        stuck.clear();
+        assertThat(stage.run().ring().logs()).singleElement().matches(LogName::shared);
+        assertThat(stage.waits()).isEmpty();
     }
 
     @Test

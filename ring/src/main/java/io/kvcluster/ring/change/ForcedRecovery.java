@@ -6,6 +6,7 @@ import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.Recovery;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.LogName;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import java.util.ArrayList;
@@ -129,6 +130,14 @@ public final class ForcedRecovery {
                 table.getLinkBuilder().setDataLost(true);
             }
             ring.moving().forEach(p -> table.setPartitions(p, afterRecovery(ring, p, excluded)));
+            for (int p = 0; p < ring.partitions(); p++) {
+                if (allIn(ring.holders(p), excluded) && table.getPartitions(p).hasLog()) {
+                    // No replica is left to hand it over, and it restarts empty on its own.
+                    table.getPartitionsBuilder(p)
+                            .clearPreviousLog()
+                            .setLog(new LogName(p, false, ring.log(p).epoch()).toProto());
+                }
+            }
         });
     }
 

@@ -37,8 +37,9 @@ final class MoveScheduler {
         if (!target.isPlaced()) {
             return;
         }
-        boolean moved =
-                draft.hasMoves() || ring.table().getPartitionsList().stream().anyMatch(Partition::hasMove);
+        boolean moved = draft.hasMoves()
+                || Handovers.isAnyRunning(ring)
+                || ring.table().getPartitionsList().stream().anyMatch(Partition::hasMove);
         countRunningMoves();
         List<Integer> due = partitionsToMove();
         due.forEach(this::tryStartMove);
@@ -54,6 +55,7 @@ final class MoveScheduler {
             Partition current = draft.partition(p);
             if (current.equals(ring.table().getPartitions(p))
                     && !current.hasMove()
+                    && !current.hasPreviousLog()
                     && !target.isSatisfiedBy(p, current)) {
                 due.add(p);
             }
@@ -87,6 +89,9 @@ final class MoveScheduler {
 
     private void tryStartMove(int partition) {
         Partition current = draft.partition(partition);
+        if (current.hasPreviousLog()) {
+            return; // The move of an earlier partition has just dissolved its log.
+        }
         List<Integer> to = target.replicas(partition);
         boolean orphaned = members(current.getReplicasList()).stream().allMatch(Member::getDiskGone);
         Move.Builder move = target.move(partition);
@@ -104,6 +109,10 @@ final class MoveScheduler {
                     partition,
                     MoveStep.settledOnTarget(current.toBuilder().setMove(move).build()),
                     "partition " + partition + " has no surviving replica and restarts empty on " + names(to));
+            return;
+        }
+        if (ring.log(partition).shared()) {
+            new Handovers(draft, reports).dissolve(ring.log(partition));
             return;
         }
         countMove(current.getReplicasList(), to);

@@ -36,6 +36,17 @@ final class RaftMoveRule {
     }
 
     /**
+     * Checks a handover to a new Raft log.
+     *
+     * <p><b>Must</b>: the replicas that have all earlier writes are a majority and a commit quorum. The others will
+     * discard the previous log, and can get its writes only from them.
+     */
+    static Optional<String> unmetHandoverCondition(Ring ring, int partition, MemberReports reports) {
+        int enough = Math.max(ring.majority(partition), ring.needs(partition).commit());
+        return unmetCondition("current", ring, partition, ring.replicas(partition), enough, reports);
+    }
+
+    /**
      * Returns whether the move switches to leaderless mode. Leaderless writes then resume, except for Raft-owned keys.
      */
     private static boolean switchesToLeaderless(Ring ring, int partition) {

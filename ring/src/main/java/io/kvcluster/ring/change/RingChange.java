@@ -7,6 +7,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.MemberState;
 import io.kvcluster.proto.ring.Partition;
 import io.kvcluster.proto.ring.RingTable;
+import io.kvcluster.ring.LogName;
 import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
@@ -15,7 +16,9 @@ import io.kvcluster.ring.placement.Candidate;
 import io.kvcluster.ring.placement.Placement;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -171,8 +174,8 @@ public final class RingChange {
     }
 
     /**
-     * Applies an edit and returns the next ring, with the epoch incremented and {@code previousHash} set. Edited
-     * partitions get the new epoch as their changed epoch and the others keep theirs; any changed epoch set by the edit
+     * Applies an edit and returns the next ring, with the epoch incremented and {@code previousHash} set. Edited partitions, and those that share their Raft logs,
+     * get the new epoch as their changed epoch and the others keep theirs; any changed epoch set by the edit
      * is ignored.
      */
     public static RingCheck next(Ring previous, Consumer<RingTable.Builder> edit) {
@@ -181,20 +184,29 @@ public final class RingChange {
         table.setEpoch(previous.epoch() + 1).setPreviousHash(previous.hash()).setMode(SingleLeader.mode(table));
         // A forced recovery changes every partition, so that all messages sent under an older ring are refused.
         boolean recovered = table.getRecovery().getEpoch() != previous.recoveryEpoch();
-        for (int p = 0; p < table.getPartitionsCount() && p < previous.partitions(); p++) {
-            Partition before = previous.table().getPartitions(p);
-            Partition after = table.getPartitions(p).toBuilder()
-                    .setChangedEpoch(before.getChangedEpoch())
-                    .build();
-            table.setPartitions(
-                    p,
-                    after.equals(before) && !recovered
-                            ? before
-                            : after.toBuilder()
-                                    .setChangedEpoch(table.getEpoch())
-                                    .build());
+        int count = Math.min(table.getPartitionsCount(), previous.partitions());
+        Set<LogName> changed = new HashSet<>();
+        for (int p = 0; p < count; p++) {
+            Partition.Builder after = table.getPartitionsBuilder(p).setChangedEpoch(previous.changedEpoch(p));
+            if (recovered || !after.build().equals(previous.table().getPartitions(p))) {
+                changed.add(LogName.of(p, after.build()));
+            }
+        }
+        for (int p = 0; p < count; p++) {
+            if (changed.contains(LogName.of(p, table.getPartitions(p)))) {
+                table.getPartitionsBuilder(p).setChangedEpoch(table.getEpoch());
+            }
         }
         return Ring.of(withHash(table));
+    }
+
+    /** Returns a first ring in which the partitions share their Raft logs from the start, for nodes without an operator. */
+    public static Ring withSharedLogs(Ring first) {
+        RingTable.Builder table = first.table().toBuilder();
+        Handovers.sharedLogs(first, 0)
+                .forEach((log, partitions) ->
+                        partitions.forEach(p -> table.getPartitionsBuilder(p).setLog(log.toProto())));
+        return Ring.require(withHash(table));
     }
 
     /** Builds the table and sets its hash. */

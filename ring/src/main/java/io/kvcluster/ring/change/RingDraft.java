@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** The next ring under construction. Confined to one thread and one call of {@link RingMachine#next}. */
 final class RingDraft {
@@ -75,6 +76,16 @@ final class RingDraft {
 
     void setPartition(int partition, Partition entry, String step) {
         partitions.set(partition, entry);
+        steps.add(step);
+    }
+
+    /** @param edit receives each partition's number and entry */
+    void editPartitions(List<Integer> numbers, BiConsumer<Integer, Partition.Builder> edit, String step) {
+        for (int number : numbers) {
+            Partition.Builder entry = partitions.get(number).toBuilder();
+            edit.accept(number, entry);
+            partitions.set(number, entry.build());
+        }
         steps.add(step);
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
  * compare-and-swap against the ring that it passed in.
  * <ol>
  * <li>{@link MembershipEditor} adds, drains, replaces, reinstates and removes members.
+ * <li>{@link Handovers} ends the handovers between Raft logs that the nodes have finished.
  * <li>{@link MoveStep} advances each move as far as proofs and barriers allow, or rolls it back if it is no longer
  * needed.
  * <li>{@link MoveScheduler} starts new moves towards the target placement, up to the concurrency limits.
@@ -90,8 +91,27 @@ public final class RingMachine {
         RingDraft draft = new RingDraft(ring);
         new MembershipEditor(draft, wanted, reports).apply();
         TargetPlacement target = TargetPlacement.of(draft, wanted);
+        new Handovers(draft, reports).finish();
         advanceMoves(draft, target, reports);
         new MoveScheduler(draft, target, reports, limits).schedule();
+        return draft.build();
+    }
+
+    /**
+     * Computes the next step towards one Raft log per replica set, for a ring that matches the desired state. This is only
+     * an optimization, so a replica set that is not healthy is left alone without a wait.
+     *
+     * @param mayStart whether the cluster uses Raft, and all its groups work. A handover would start the groups of a cluster
+     *     that needs none.
+     */
+    public static MachineResult shareLogs(Ring ring, MemberReports reports, boolean mayStart) {
+        RingDraft draft = new RingDraft(ring);
+        Handovers handovers = new Handovers(draft, reports);
+        if (Handovers.isAnyRunning(ring)) {
+            handovers.finish();
+        } else if (mayStart && ring.level().hasSharedLogs() && !ring.isLoading() && !draft.hasMoves()) {
+            handovers.share();
+        }
         return draft.build();
     }
 

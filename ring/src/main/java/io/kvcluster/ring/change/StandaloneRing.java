@@ -24,7 +24,7 @@ public final class StandaloneRing {
         var member = new RingChange.NewMember(NAME, storeId, incarnation, ADDRESS, "");
         return switch (RingChange.first(new RingChange.InitialRing(
                 NAME, clusterId(storeId), List.of(member), 1, 1, 1, partitions, defaults(fsyncMillis)))) {
-            case RingChange.Created created -> created.ring();
+            case RingChange.Created created -> RingChange.withSharedLogs(created.ring());
             case RingChange.Refused refused ->
                 throw new IllegalArgumentException(String.join("; ", refused.problems()));
         };

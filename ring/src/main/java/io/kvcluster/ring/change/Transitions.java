@@ -4,6 +4,7 @@ import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Move;
 import io.kvcluster.proto.ring.MovePhase;
 import io.kvcluster.proto.ring.Partition;
+import io.kvcluster.ring.LogName;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,16 +33,22 @@ final class Transitions {
             boolean restartsEmpty = !previous.hasMove()
                     && !next.hasMove()
                     && before.replicas(p).stream().allMatch(Member::getDiskGone);
-            if (!previous.equals(next) && !restartsEmpty && !isLegal(previous, next, after.epoch())) {
+            if (!previous.equals(next) && !restartsEmpty && !isLegal(p, previous, next, after.epoch())) {
                 illegal.add("partition " + p + " from " + describe(previous) + " to " + describe(next));
             }
         }
         return illegal;
     }
 
-    private static boolean isLegal(Partition previous, Partition next, long epoch) {
+    private static boolean isLegal(int number, Partition previous, Partition next, long epoch) {
         if (next.getChangedEpoch() != epoch) {
             return false;
+        }
+        if (!previous.getLog().equals(next.getLog()) || previous.hasPreviousLog() || next.hasPreviousLog()) {
+            return !previous.hasMove()
+                    && !next.hasMove()
+                    && sameReplicaListAndQuorums(previous, next)
+                    && isHandoverStep(number, previous, next, epoch);
         }
         if (!previous.hasMove()) {
             boolean begins = next.hasMove()
@@ -58,6 +65,14 @@ final class Transitions {
             case BACK -> settlesOnSource(previous, next);
             case MOVE_PHASE_UNSPECIFIED, UNRECOGNIZED -> false;
         };
+    }
+
+    private static boolean isHandoverStep(int number, Partition previous, Partition next, long epoch) {
+        return previous.hasPreviousLog()
+                ? !next.hasPreviousLog() && previous.getLog().equals(next.getLog())
+                : next.hasPreviousLog()
+                        && LogName.of(next.getPreviousLog()).equals(LogName.of(number, previous))
+                        && next.getLog().getEpoch() == epoch;
     }
 
     private static boolean sameReplicaListAndQuorums(Partition previous, Partition next) {

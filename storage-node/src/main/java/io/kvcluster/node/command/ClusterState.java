@@ -18,4 +18,9 @@ public interface ClusterState {
 
     /** Returns why a put of this key, or of any key with this prefix, would be refused; null if it would not. */
     Outcome.@Nullable NotApplied writeRestriction(byte[] key);
+
+    /** Keys with the same number share a Raft log, or will soon after their first transaction. -1 if the key's partition shares none. */
+    default int replicaSetOf(Key key) {
+        return -1;
+    }
 }

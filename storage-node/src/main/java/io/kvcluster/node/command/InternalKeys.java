@@ -57,6 +57,11 @@ public final class InternalKeys {
                 .array());
     }
 
+    /** @param key an internal key */
+    public static int partitionOf(Key key) {
+        return ByteBuffer.wrap(key.bytes()).getChar(PREFIX.length + 1);
+    }
+
     public static int slotNumber(Key slot) {
         return Byte.toUnsignedInt(slot.bytes()[slot.bytes().length - 1]);
     }

@@ -16,6 +16,12 @@ public final class Limits {
 
     public static final int TXN_KEYS = 128;
 
+    /** The keys, and separately the commands, of a Redis transaction without scripts. */
+    public static final int REDIS_TXN_KEYS = 4096;
+
+    /** The total length of those keys. With the values and the replies, the transaction's Raft entry then fits the smallest segment. */
+    public static final int REDIS_TXN_KEY_BYTES = TXN_KEYS * KEY_BYTES;
+
     /** The default and the least time for which a receipt is kept. Client libraries resend a request for half of it. */
     public static final long RECEIPT_MILLIS = 600_000;
 

@@ -44,6 +44,7 @@ final class AppendCodec {
     private static final int REPLICA = message(GroupAppended.REPLICA_FIELD_NUMBER);
     private static final int LIFE = number(GroupReplica.LIFE_FIELD_NUMBER);
     private static final int WHOLE = number(GroupReplica.WHOLE_FIELD_NUMBER);
+    private static final int RESTORING = number(GroupReplica.RESTORING_FIELD_NUMBER);
 
     private AppendCodec() {}
 
@@ -92,7 +93,9 @@ final class AppendCodec {
 
     static ByteString encode(Message.Appended appended) {
         Message.ReplicaState replica = appended.replica();
-        int state = size(GroupReplica.LIFE_FIELD_NUMBER, replica.generation()) + (replica.complete() ? 2 : 0);
+        int state = size(GroupReplica.LIFE_FIELD_NUMBER, replica.generation())
+                + (replica.complete() ? 2 : 0)
+                + (replica.restoring() ? 2 : 0);
         int fields = size(GroupAppended.MATCH_FIELD_NUMBER, appended.match())
                 + size(GroupAppended.ROUND_FIELD_NUMBER, appended.round())
                 + framed(state);
@@ -106,6 +109,7 @@ final class AppendCodec {
             begin(out, GroupAppended.REPLICA_FIELD_NUMBER, state);
             write(out, GroupReplica.LIFE_FIELD_NUMBER, replica.generation());
             write(out, GroupReplica.WHOLE_FIELD_NUMBER, replica.complete() ? 1 : 0);
+            write(out, GroupReplica.RESTORING_FIELD_NUMBER, replica.restoring() ? 1 : 0);
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
@@ -173,19 +177,22 @@ final class AppendCodec {
     private static Message.ReplicaState replica(CodedInputStream in) throws IOException {
         long generation = 0;
         boolean complete = false;
+        boolean restoring = false;
         int outer = in.pushLimit(in.readRawVarint32());
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == LIFE) {
                 generation = in.readUInt64();
             } else if (tag == WHOLE) {
                 complete = in.readBool();
+            } else if (tag == RESTORING) {
+                restoring = in.readBool();
             } else {
                 in.skipField(tag);
             }
         }
         in.popLimit(outer);
-        return generation == 0 && complete
+        return generation == 0 && complete && !restoring
                 ? Message.ReplicaState.INITIAL
-                : new Message.ReplicaState(generation, complete);
+                : new Message.ReplicaState(generation, complete, restoring);
     }
 }

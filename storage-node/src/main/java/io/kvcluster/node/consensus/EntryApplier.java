@@ -1,43 +1,44 @@
 package io.kvcluster.node.consensus;
 
-import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.raft.Entry;
-import io.kvcluster.raft.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one replica's committed entries through two stages. <em>Applying</em> an entry completes its proposal and makes
+ * Takes one share's committed entries through two stages. <em>Applying</em> an entry completes its proposal and makes
  * it visible to reads. <em>Storing</em> it writes its record to the partition's replica, after which the entry can be
- * compacted. Confined to the partition's loop.
+ * compacted. Confined to the share's loop.
  */
 final class EntryApplier {
     /** Evicted entries are read back in batches of about this size. */
     private static final int LOAD_BYTES = 256 << 10;
 
-    /** The Raft replica that owns the entries. */
+    /** The share that owns the entries. */
     interface Host {
-        /** See {@link RaftReplica#run}. */
+        /** See {@link TaskQueue#run}. */
         void run(Runnable task);
+
+        PartitionLog partition(int partition);
 
         /** More entries may be ready for compaction. */
         void entryStored();
 
-        /** Durably raises {@link PersistedGroup#released()}. */
+        /** Durably raises {@link PersistedGroup#released} for the share's partitions. */
         void writeReleased(long index, Runnable durable);
+
+        /** As {@link EvictedEntries#read}. It has no result if the log is unreadable, which closes the share. */
+        void readBack(long first, List<Entry> expected, Consumer<List<EntryPart>> done);
     }
 
     private final Host host;
-    private final RaftStateMachine stateMachine;
     private final RaftEntryCache entries;
-    private final EvictedEntries evicted;
     private final Proposals proposals;
     private final PendingReads reads;
     private final RecordWriter writer;
     private final ReleaseMarker releases;
-    private final CommittedEpoch latestRing;
 
     /** Committed and durable on this replica. Ahead of {@link #applied} while evicted entries are read back. */
     private long committed;
@@ -45,30 +46,33 @@ final class EntryApplier {
     /** The last index that is visible to reads. Entries after {@link #stored} and up to here are never evicted. */
     private long applied;
 
-    /** The last index whose record is durable in the replica. */
+    /** The last index whose records are durable in the replicas. */
     private long stored;
 
     private boolean loading;
 
+    /** @param partitions the number of the log's partitions */
     EntryApplier(
             Host host,
             Loop loop,
-            RaftStateMachine stateMachine,
-            PersistedGroup persisted,
+            int partitions,
+            long released,
             RaftEntryCache entries,
-            EvictedEntries evicted,
             Proposals proposals,
             PendingReads reads) {
         this.host = host;
-        this.stateMachine = stateMachine;
         this.entries = entries;
-        this.evicted = evicted;
         this.proposals = proposals;
         this.reads = reads;
-        this.releases = new ReleaseMarker(entries, persisted.released(), host::writeReleased, this::markStored);
-        this.writer = new RecordWriter(loop, entries, stateMachine, host::run, this::recordDurable);
-        this.latestRing = new CommittedEpoch(persisted.stored().start().term().epoch());
-        resetTo(persisted.stored().start().index());
+        this.releases = new ReleaseMarker(entries, released, host::writeReleased, this::markStored);
+        this.writer = new RecordWriter(
+                loop,
+                entries,
+                partition -> host.partition(partition).stateMachine(),
+                partitions,
+                host::run,
+                this::recordDurable);
+        restart(entries.last());
     }
 
     long appliedIndex() {
@@ -84,19 +88,8 @@ final class EntryApplier {
         writer.flush();
     }
 
-    /** Whether an entry that was committed under this ring epoch or a later one is stored. */
-    boolean hasStoredEntryOf(long epoch) {
-        return latestRing.isStoredUnder(epoch, stored);
-    }
-
-    /** Continues after a state transfer up to this position. */
-    void restart(LogPosition start) {
-        resetTo(start.index());
-        stateMachine.onEntriesSkipped();
-        latestRing.committed(start.index(), start.term().epoch());
-    }
-
-    private void resetTo(long index) {
+    /** Continues after a state transfer up to this index. */
+    void restart(long index) {
         committed = index;
         applied = index;
         stored = index;
@@ -115,10 +108,10 @@ final class EntryApplier {
             applied++;
         }
         for (long index = before + 1; index <= applied; index++) {
-            RaftEntry entry = entries.get(index);
-            latestRing.committed(index, entry.entry.term().epoch());
+            EntryPart entry = entries.get(index);
+
             report(entry);
-            proposals.decided(index, entry);
+            proposals.decided(index, entry.entry.term());
         }
         if (applied < committed && !loading) {
             load(applied + 1);
@@ -127,18 +120,18 @@ final class EntryApplier {
         reads.applied(applied);
     }
 
-    private void report(RaftEntry entry) {
+    private void report(EntryPart entry) {
         for (LoggedRecord logged : entry.records) {
             if (logged.record != null) {
-                stateMachine.onApplied(logged.key, logged.record);
+                host.partition(logged.partition).stateMachine().onApplied(logged.key, logged.record);
             }
         }
-        if (entry.records.isEmpty() && entry.clock != 0) {
-            stateMachine.onClosed(entry.clock);
+        if (entry.closed != 0) {
+            host.partition(entry.closedPartition).onClosed(entry.closed);
         }
     }
 
-    private static boolean needsLoading(RaftEntry entry) {
+    private static boolean needsLoading(EntryPart entry) {
         return entry.isEvicted() && !entry.isStored();
     }
 
@@ -150,8 +143,8 @@ final class EntryApplier {
             batch.add(entries.get(first + batch.size()).entry);
         }
         loading = true;
-        evicted.read(first, batch, loaded -> {
-            loading = evicted.isUnreadable();
+        host.readBack(first, batch, loaded -> {
+            loading = false;
             for (int i = 0; i < loaded.size(); i++) {
                 entries.restore(first + i, loaded.get(i));
             }
@@ -160,7 +153,7 @@ final class EntryApplier {
     }
 
     /** A release counts as stored only after the release marker covers it. */
-    private void recordDurable(RaftEntry entry, @Nullable LoggedRecord record) {
+    private void recordDurable(EntryPart entry, @Nullable LoggedRecord record) {
         if (entry.isRelease()) {
             releases.stored(entry, applied);
         } else if (record == null) {
@@ -171,7 +164,7 @@ final class EntryApplier {
         }
     }
 
-    private void markStored(RaftEntry entry) {
+    private void markStored(EntryPart entry) {
         entries.markStored(entry);
         advanceStored();
     }

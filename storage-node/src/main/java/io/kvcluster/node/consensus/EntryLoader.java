@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  */
 final class EntryLoader {
     /** A request that is no longer wanted when it reaches the head of the queue is dropped without a callback. */
-    private record Request(int partition, long first, int count, BooleanSupplier wanted, Consumer<List<byte[]>> done) {}
+    private record Request(int number, long first, int count, BooleanSupplier wanted, Consumer<List<byte[]>> done) {}
 
     private final RaftLog log;
     private final RaftMemory memory;
@@ -25,8 +25,8 @@ final class EntryLoader {
     }
 
     /** @param done as for {@link RaftLog#read} */
-    void load(int partition, long first, int count, BooleanSupplier wanted, Consumer<List<byte[]>> done) {
-        waiting.add(new Request(partition, first, count, wanted, done));
+    void load(int number, long first, int count, BooleanSupplier wanted, Consumer<List<byte[]>> done) {
+        waiting.add(new Request(number, first, count, wanted, done));
         resume();
     }
 
@@ -36,7 +36,7 @@ final class EntryLoader {
             Request next = waiting.remove();
             if (next.wanted().getAsBoolean()) {
                 reading = true;
-                log.read(next.partition(), next.first(), next.count(), entries -> {
+                log.read(next.number(), next.first(), next.count(), entries -> {
                     reading = false;
                     next.done().accept(entries);
                     resume();

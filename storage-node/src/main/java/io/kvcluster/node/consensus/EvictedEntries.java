@@ -1,23 +1,25 @@
 package io.kvcluster.node.consensus;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.raft.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Reads the payloads of one group's evicted entries. Confined to the partition's loop. */
+/** Reads the payloads of one group's evicted entries. Confined to the log's loop. */
 final class EvictedEntries {
     private final EntryLoader loader;
-    private final int partition;
-    private final RaftEntryCache entries;
+    private final int number;
+    private final RetainedEntries entries;
     private final Consumer<Runnable> group;
     private boolean unreadable;
     private boolean closed;
 
     /** @param group runs a task of the group */
-    EvictedEntries(EntryLoader loader, int partition, RaftEntryCache entries, Consumer<Runnable> group) {
+    EvictedEntries(EntryLoader loader, int number, RetainedEntries entries, Consumer<Runnable> group) {
         this.loader = loader;
-        this.partition = partition;
+        this.number = number;
         this.entries = entries;
         this.group = group;
     }
@@ -33,9 +35,9 @@ final class EvictedEntries {
 
     /**
      * @param expected the entries from index {@code first} on
-     * @param done receives them with their payloads, in a task of the group; none if one of them is damaged or no longer in the log
+     * @param done receives their payloads, in a task of the group; none if one of them is damaged or no longer in the log
      */
-    void read(long first, List<Entry> expected, Consumer<List<RaftEntry>> done) {
+    void read(long first, List<Entry> expected, Consumer<List<ByteString>> done) {
         int count = 0;
         for (int i = 0; i < expected.size(); i++) {
             if (isCurrent(first + i, expected.get(i)) && entries.get(first + i).isEvicted()) {
@@ -44,30 +46,30 @@ final class EvictedEntries {
         }
         int requested = count; // later entries may not be durable yet
         loader.load(
-                partition,
+                number,
                 first,
                 requested,
                 () -> !closed,
                 found -> group.accept(() -> done.accept(join(first, expected, requested, found))));
     }
 
-    private List<RaftEntry> join(long first, List<Entry> expected, int requested, List<byte[]> found) {
+    private List<ByteString> join(long first, List<Entry> expected, int requested, List<byte[]> found) {
         for (int i = 0; i < expected.size(); i++) {
             if (!isCurrent(first + i, expected.get(i))) {
                 return List.of();
             }
         }
-        List<RaftEntry> joined = new ArrayList<>(expected.size());
+        List<ByteString> joined = new ArrayList<>(expected.size());
         for (int i = 0; i < expected.size(); i++) {
             RaftEntry entry = entries.get(first + i);
             if (entry.isEvicted()) {
-                entry = i < found.size() ? RaftEntry.decodeOrNull(found.get(i)) : null;
+                entry = i < found.size() ? RaftEntry.decodeOrNull(UnsafeByteOperations.unsafeWrap(found.get(i))) : null;
                 if (entry == null || !entry.entry.equals(expected.get(i))) {
                     unreadable |= i < requested; // otherwise it was evicted during the read
                     return List.of();
                 }
             }
-            joined.add(entry);
+            joined.add(entry.bytes());
         }
         return joined;
     }

@@ -12,25 +12,25 @@ final class FastReadIndex implements LeadershipChecks.Listener {
     /** Receives the result. */
     interface Reader {
         /** Leadership is confirmed, so the read may proceed at this index. */
-        void mayRead(PendingRead read, long index);
+        void mayRead(long token, long index);
 
         /** A member did not confirm, so the Raft core must check leadership. */
-        void fallBackToCore(PendingRead read, String silent);
+        void fallBackToCore(long token, String silent);
     }
 
     private final Reader reader;
     private final Raft core;
-    private final PendingRead read;
+    private final long token;
     private final Term term;
     /** The commit index when the read arrived. */
     private final long index;
 
     private int missing;
 
-    FastReadIndex(Reader reader, Raft core, PendingRead read, int confirmers) {
+    FastReadIndex(Reader reader, Raft core, long token, int confirmers) {
         this.reader = reader;
         this.core = core;
-        this.read = read;
+        this.token = token;
         this.term = core.term();
         this.index = core.commitIndex();
         this.missing = confirmers;
@@ -47,7 +47,7 @@ final class FastReadIndex implements LeadershipChecks.Listener {
         if (!core.isFollowedBy(peer, term, generation)) {
             notConfirmed(peer);
         } else if (--missing == 0) {
-            reader.mayRead(read, index);
+            reader.mayRead(token, index);
         }
     }
 
@@ -55,7 +55,7 @@ final class FastReadIndex implements LeadershipChecks.Listener {
     public void notConfirmed(String peer) {
         if (missing > 0) {
             missing = 0;
-            reader.fallBackToCore(read, peer);
+            reader.fallBackToCore(token, peer);
         }
     }
 }

@@ -8,10 +8,12 @@ import io.kvcluster.proto.raft.ConfirmAnswer;
 import io.kvcluster.proto.raft.ConfirmRequest;
 import io.kvcluster.raft.Raft;
 import io.kvcluster.raft.Term;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.stream.IntStream;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +26,18 @@ import org.jspecify.annotations.Nullable;
 final class FollowedLeaders {
     private final AtomicReferenceArray<Raft.@Nullable FollowedLeader> byPartition;
 
-    private final AtomicReferenceArray<@Nullable ReplicaTerm> terms;
+    /** Twice the head's number for its own log, and one more for a shared one. */
+    private final AtomicReferenceArray<@Nullable Published> terms;
+
+    private record Published(List<Integer> partitions, ReplicaTerm term) {}
 
     FollowedLeaders(int partitions) {
-        this.terms = new AtomicReferenceArray<>(partitions);
+        this.terms = new AtomicReferenceArray<>(2 * partitions);
+
         this.byPartition = new AtomicReferenceArray<>(partitions);
     }
 
-    /** Called on the partition's loop after each Raft step. */
+    /** Called on the loop of a log's head after each Raft step. */
     @SuppressWarnings("ReferenceEquality") // a false mismatch only causes a redundant write
     void publish(int partition, Raft.@Nullable FollowedLeader leader) {
         if (byPartition.getPlain(partition) != leader) {
@@ -40,31 +46,40 @@ final class FollowedLeaders {
     }
 
     /** @param term null unless the replica is open and complete */
-    void publishTerm(int partition, @Nullable Term term, boolean leads) {
-        ReplicaTerm known = terms.getPlain(partition);
+    void publishTerm(LogLayout log, @Nullable Term term, boolean leads) {
+        int at = 2 * log.name.head() + (log.name.shared() ? 1 : 0);
+        ReplicaTerm known = terms.getPlain(at) instanceof Published published ? published.term() : null;
         if (term == null) {
-            terms.set(partition, null);
+            terms.set(at, null);
         } else if (known == null
                 || known.getElection() != term.election()
                 || known.getRingEpoch() != term.epoch()
                 || known.getLeads() != leads) {
             terms.set(
-                    partition,
-                    ReplicaTerm.newBuilder()
-                            .setPartition(partition)
-                            .setRingEpoch(term.epoch())
-                            .setElection(term.election())
-                            .setLeads(leads)
-                            .build());
+                    at,
+                    new Published(
+                            log.partitions,
+                            ReplicaTerm.newBuilder()
+                                    .setRingEpoch(term.epoch())
+                                    .setElection(term.election())
+                                    .setLeads(leads)
+                                    .build()));
         }
     }
 
-    /** Thread-safe. */
+    /** By partition. One that is being handed over can be in two logs for a moment, and has the later term. Thread-safe. */
     List<ReplicaTerm> terms() {
-        return IntStream.range(0, terms.length())
-                .mapToObj(terms::get)
-                .filter(Objects::nonNull)
-                .toList();
+        Map<Integer, ReplicaTerm> latest = new TreeMap<>();
+        for (int i = 0; i < terms.length(); i++) {
+            if (terms.get(i) instanceof Published log) {
+                log.partitions()
+                        .forEach(partition -> latest.merge(
+                                partition,
+                                log.term().toBuilder().setPartition(partition).build(),
+                                BinaryOperator.maxBy(Comparator.comparingLong(ReplicaTerm::getRingEpoch))));
+            }
+        }
+        return List.copyOf(latest.values());
     }
 
     /** Thread-safe. */

@@ -14,9 +14,6 @@ public interface GroupEvents {
     /** @param leader null if no leader is known */
     default void leaderChanged(int partition, @Nullable String leader, Term term) {}
 
-    /** Called on each tick while this store leads, with the lag of the slowest member. */
-    default void lagMeasured(int partition, long entries) {}
-
     /** A key was promoted to the group. */
     default void keyPromoted(int partition) {}
 

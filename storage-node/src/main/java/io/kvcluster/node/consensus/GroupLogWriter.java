@@ -7,14 +7,15 @@ import io.kvcluster.raft.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one replica's hard state and entries to the node's log. Confined to the partition's loop. */
+/** Writes one replica's hard state and entries to the node's log. Confined to the log's loop. */
 final class GroupLogWriter {
     private static final byte[] STATE_UNCHANGED = {};
 
     private final RaftLog log;
-    private final int partition;
+    private final int number;
 
     /** The hard state as last written. */
     private GroupState state;
@@ -24,22 +25,22 @@ final class GroupLogWriter {
     /** Bytes compacted since the state was last written. The log on disk retains them until the next state write. */
     private long compactedBytes;
 
-    GroupLogWriter(RaftLog log, int partition, GroupState state) {
+    GroupLogWriter(RaftLog log, int number, GroupState state) {
         this.log = log;
-        this.partition = partition;
+        this.number = number;
         this.state = state;
     }
 
     /**
      * Appends the entries of a Raft step, and the hard state if it changed.
      *
-     * @param durable runs on the partition's loop after the write is on disk
+     * @param durable runs on the log's loop after the write is on disk
      */
     void append(Effect.Persist persist, List<RaftEntry> entries, Runnable durable) {
         byte[] changedState = STATE_UNCHANGED;
         Effect.Persist previous = lastPersist;
         if (previous == null || !persist.hasSameHardState(previous)) {
-            GroupState next = PersistedGroup.state(persist, state.getReleased());
+            GroupState next = PersistedGroup.state(persist, state);
             changedState = next.equals(state) ? STATE_UNCHANGED : next.toByteArray();
             state = next;
             compactedBytes = 0;
@@ -54,23 +55,40 @@ final class GroupLogWriter {
             format = Math.max(format, entry.format());
         }
         log.write(
-                partition,
+                number,
                 new RaftLog.Write(changedState, persist.start().index(), persist.first() - 1, bytes, clock, format),
                 durable);
     }
 
     /** Writes the state outside a Raft step, so that the log can discard the entries up to {@code start}. */
     void writeState(LogPosition start, long lastIndex, Runnable durable) {
-        state = state.toBuilder().setStart(RaftCodec.encode(start)).build();
+        edit(next -> {
+            next.setStart(RaftCodec.encode(start));
+            if (next.getReleasedByPartitionMap().values().stream().allMatch(index -> index <= start.index())) {
+                next.clearReleasedByPartition();
+            }
+        });
         compactedBytes = 0;
-        log.write(partition, new RaftLog.Write(state.toByteArray(), start.index(), lastIndex, List.of()), durable);
+        log.write(number, new RaftLog.Write(state.toByteArray(), start.index(), lastIndex, List.of()), durable);
     }
 
-    /** Raises {@link PersistedGroup#released()} for the next state write. */
-    void raiseReleased(long index) {
-        state = state.toBuilder()
-                .setReleased(Math.max(state.getReleased(), index))
-                .build();
+    /** Raises {@link PersistedGroup#released} for the next state write. */
+    void raiseReleased(List<Integer> partitions, long index) {
+        edit(next -> {
+            if (number == RaftLog.head(number)) {
+                next.setReleased(Math.max(next.getReleased(), index));
+            } else {
+                partitions.forEach(partition -> next.putReleasedByPartition(
+                        partition, Math.max(next.getReleasedByPartitionOrDefault(partition, 0), index)));
+            }
+        });
+    }
+
+    /** Changes fields that the Raft core does not know, for the next state write. */
+    void edit(Consumer<GroupState.Builder> change) {
+        GroupState.Builder next = state.toBuilder();
+        change.accept(next);
+        state = next.build();
     }
 
     void addCompactedBytes(long bytes) {

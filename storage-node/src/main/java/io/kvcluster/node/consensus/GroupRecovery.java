@@ -5,6 +5,7 @@ import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.raft.RaftMembers;
+import io.kvcluster.ring.LogName;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,26 +19,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the Raft groups of one core loop from disk. If a group's log or records are damaged, it replaces the log with
- * the state of an incomplete replica before the group starts (ADR 30). Confined to its loop.
+ * Opens the Raft logs of one core loop from disk. If a log or its records are damaged, it replaces the log with the state of
+ * an incomplete replica before the log starts (ADR 30). A log is identified by its number in {@link RaftLog}. Confined to its
+ * loop.
  */
 final class GroupRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
 
-    /** Runs the groups once they are open. */
+    /** Runs the logs once they are open. */
     interface Host {
-        boolean isRunning(int partition);
+        boolean isRunning(int number);
 
         /** Whether this store belongs to the partition's group under the ring. */
         boolean takesPart(Ring ring, int partition);
 
-        void start(int partition, RaftMembers members, PersistedGroup kept);
+        /** Whether this replica has stored all writes of the logs that precede this one. */
+        boolean isHandedOverTo(LogLayout log);
 
-        /** Applies the current ring to a running group. */
-        void refreshMembership(int partition);
+        void start(Ring ring, LogLayout log, PersistedGroup kept);
+
+        /** Applies the current ring to a running log. */
+        void refreshMembership(int number);
     }
 
-    /** A group that is being read from disk. */
+    /** A log that is being read from disk. */
     private static final class Opening {
         /** Messages and operations that arrived during the read. */
         final List<Runnable> waiting = new ArrayList<>();
@@ -55,35 +60,35 @@ final class GroupRecovery {
     private final LogSalvage salvage;
     private final Map<Integer, Opening> opening = new TreeMap<>();
 
-    /** Partitions whose Raft state has not been read since startup. */
+    /** Logs whose state has not been read since startup. */
     private final Set<Integer> unread = new HashSet<>();
 
-    /** Partitions that were damaged at startup. They may have lost every trace of their groups. */
+    /** Logs whose heads were damaged at startup. They may have lost every trace of their state. */
     private final Set<Integer> damagedAtStart = new TreeSet<>();
 
     GroupRecovery(Host host, RaftGroups.Setup setup, RaftContext context) {
         this.host = host;
         this.setup = setup;
         this.context = context;
-        this.salvage = new LogSalvage(context);
+        this.salvage = new LogSalvage(context, setup.node().loops());
     }
 
-    boolean isUnread(int partition) {
-        return unread.contains(partition);
+    boolean isUnread(int number) {
+        return unread.contains(number);
     }
 
     boolean isOpeningAny() {
         return !opening.isEmpty();
     }
 
-    boolean isOpening(int partition) {
-        return opening.containsKey(partition);
+    boolean isOpening(int number) {
+        return opening.containsKey(number);
     }
 
-    /** Called at startup. Starts the group only if it has persisted state or its log is damaged. */
-    void openIfPersisted(int partition) {
-        unread.add(partition);
-        open(partition, persisted -> persisted.state() != null || !persisted.isIntact());
+    /** Called at startup. Starts the log only if it has persisted state or is damaged. */
+    void openIfPersisted(int number) {
+        unread.add(number);
+        open(number, persisted -> persisted.state() != null || !persisted.isIntact());
     }
 
     /**
@@ -94,10 +99,10 @@ final class GroupRecovery {
         List.copyOf(damagedAtStart).forEach(this::open);
     }
 
-    /** Opens the group if necessary, then runs the task, whether or not the group could start. */
-    void openThen(int partition, Runnable task) {
-        open(partition);
-        Opening inProgress = opening.get(partition);
+    /** Opens the log if necessary, then runs the task, whether or not the log could start. */
+    void openThen(int number, Runnable task) {
+        open(number);
+        Opening inProgress = opening.get(number);
         if (inProgress == null) {
             task.run();
         } else {
@@ -105,74 +110,118 @@ final class GroupRecovery {
         }
     }
 
-    void open(int partition) {
-        open(partition, _ -> true);
+    void open(int number) {
+        open(number, _ -> true);
     }
 
-    /** @param wanted decides from the persisted state whether to start the group */
-    private void open(int partition, Predicate<RaftLog.Recovered<RaftEntry>> wanted) {
-        if (host.isRunning(partition)) {
+    /** @param wanted decides from the persisted state whether to start the log */
+    private void open(int number, Predicate<RaftLog.Recovered<RaftEntry>> wanted) {
+        if (host.isRunning(number)) {
             return;
         }
-        Opening other = opening.get(partition);
+        Opening other = opening.get(number);
         if (other != null) {
             other.wanted = other.wanted.or(wanted);
             return;
         }
         Opening started = new Opening(wanted);
-        opening.put(partition, started);
-        context.log().load(partition, RaftEntry::summarize, persisted -> {
+        opening.put(number, started);
+        context.log().load(number, RaftEntry::summarize, persisted -> {
+            int head = RaftLog.head(number);
             Ring ring = setup.node().rings().get();
-            RaftStateMachine stateMachine = setup.replicas().get(partition).stateMachine();
-            if (ring == null || !host.takesPart(ring, partition) || stateMachine.checkEpoch(ring.epoch()) != null) {
-                damagedAtStart.remove(partition);
-                finish(partition);
+            LogName name = ring == null ? null : LogLayout.named(ring, number);
+            RaftStateMachine stateMachine = context.stateMachines().apply(head);
+            if (ring == null
+                    || name == null
+                    || !host.takesPart(ring, head)
+                    || stateMachine.checkEpoch(ring.epoch()) != null) {
+                if (ring != null && name == null && persisted.state() != null) {
+                    context.log().discard(number); // The log ended while this node was down.
+                }
+                damagedAtStart.remove(number);
+                finish(number);
             } else if (started.wanted.test(persisted)) {
-                recover(partition, persisted, stateMachine, ring);
+                recover(
+                        new LogLayout(
+                                name,
+                                ring.partitionsOf(name),
+                                ring.partitions(),
+                                setup.node().loops().size()),
+                        persisted,
+                        stateMachine,
+                        ring);
             } else {
                 // A replica that is still being copied is marked as damaged too, but has lost nothing.
-                if (unread.contains(partition)
-                        && stateMachine.damaged()
-                        && !ring.copies(partition, context.storeId())) {
-                    damagedAtStart.add(partition);
+                if (unread.contains(number) && stateMachine.damaged() && !ring.copies(head, context.storeId())) {
+                    damagedAtStart.add(number);
                 }
-                finish(partition);
+                finish(number);
             }
         });
     }
 
-    private void recover(int partition, RaftLog.Recovered<RaftEntry> found, RaftStateMachine stateMachine, Ring ring) {
-        RaftMembers members = GroupMembers.of(ring, partition);
-        boolean unknownLoss = damagedAtStart.remove(partition) || stateMachine.damaged() || found.stateLost();
-        if (isNew(partition, found, stateMachine, ring)) {
-            context.log().discard(partition);
-            start(partition, members, PersistedGroup.EMPTY);
+    private void recover(LogLayout log, RaftLog.Recovered<RaftEntry> read, RaftStateMachine stateMachine, Ring ring) {
+        RaftLog.Recovered<RaftEntry> found = read;
+        if (PersistedGroup.isOfOtherLog(read, log.name.epoch())) {
+            context.log().discard(log.number());
+            found = new RaftLog.Recovered<>(null, false, 1, List.of(), 0, null);
+        }
+        boolean unknownLoss = damagedAtStart.remove(log.number()) || stateMachine.damaged() || found.stateLost();
+        if (isNew(log.name.head(), found, stateMachine, ring)) {
+            context.log().discard(log.number());
+            start(ring, log, PersistedGroup.EMPTY.inLog(log.name.epoch()));
             return;
         }
         PersistedGroup persisted = PersistedGroup.EMPTY;
         try {
             persisted = PersistedGroup.of(found);
         } catch (MalformedMessageException bad) {
-            LOG.error("Partition {}: the Raft state is unreadable: {}", partition, bad.getMessage());
+            LOG.error("The state of {} is unreadable: {}", log.name, bad.getMessage());
             unknownLoss = true;
         }
-        if (!unknownLoss && found.isIntact()) {
-            start(partition, members, persisted);
-            return;
+        if (unknownLoss || !found.isIntact()) {
+            recoverFromLoss(log, found, persisted, unknownLoss, ring);
+        } else if (found.state() != null || log.name.epoch() == 0) {
+            start(ring, log, persisted);
+        } else if (host.isHandedOverTo(log)) {
+            replace(ring, log, PersistedGroup.afterHandover(log.name.epoch()));
+        } else if (ring.isHandedOver(log.name.head())
+                && ring.log(log.name.head()).equals(log.name)) {
+            finish(log.number()); // It is opened again when the previous logs have closed.
+        } else {
+            LOG.info("This replica has missed the handover to {}, and needs a state transfer", log.name);
+            replace(ring, log, PersistedGroup.afterMissedHandover(log.name.epoch()));
         }
-        LOG.warn("Partition {}: this replica lost Raft data and is incomplete until a leader restores it", partition);
+    }
+
+    private void recoverFromLoss(
+            LogLayout log,
+            RaftLog.Recovered<RaftEntry> found,
+            PersistedGroup persisted,
+            boolean unknownLoss,
+            Ring ring) {
+        int head = log.name.head();
+        LOG.warn("Partition {}: this replica lost Raft data and is incomplete until a leader restores it", head);
+        RaftMembers members = GroupMembers.of(ring, head);
         PersistedGroup remaining = unknownLoss || found.state() == null
-                ? persisted.withUnknownLoss(members.epoch(), ring.epoch(), Hlc.millis(stateMachine.now()))
+                ? persisted.withUnknownLoss(
+                        members.epoch(),
+                        ring.epoch(),
+                        Hlc.millis(context.stateMachines().apply(head).now()))
                 : persisted.withDamagedEntries(found, ring.epoch());
-        Runnable replaceLog = () -> context.log().write(partition, remaining.toWrite(), () -> {
-            start(partition, members, remaining);
-            host.refreshMembership(partition); // a ring may have arrived during the write
-        });
+        Runnable replaceLog = () -> replace(ring, log, remaining.inLog(log.name.epoch()));
         if (members.sets().stream().allMatch(set -> set.voters().equals(List.of(context.storeId())))) {
-            salvage.apply(partition, stateMachine, found.firstIndex(), found.lastIndex(), replaceLog);
+            salvage.apply(log, found.firstIndex(), found.lastIndex(), replaceLog);
         } else {
             replaceLog.run();
         }
+    }
+
+    private void replace(Ring ring, LogLayout log, PersistedGroup state) {
+        context.log().write(log.number(), state.toWrite(), () -> {
+            start(ring, log, state);
+            host.refreshMembership(log.number()); // a ring may have arrived during the write
+        });
     }
 
     /**
@@ -183,14 +232,14 @@ final class GroupRecovery {
         return ring.copies(partition, context.storeId()) || PersistedGroup.epochOf(found) < stateMachine.copyEpoch();
     }
 
-    private void start(int partition, RaftMembers members, PersistedGroup persisted) {
-        host.start(partition, members, persisted);
-        finish(partition);
+    private void start(Ring ring, LogLayout log, PersistedGroup persisted) {
+        host.start(ring, log, persisted);
+        finish(log.number());
     }
 
-    private void finish(int partition) {
-        unread.remove(partition);
-        Opening finished = opening.remove(partition);
+    private void finish(int number) {
+        unread.remove(number);
+        Opening finished = opening.remove(number);
         if (finished != null) {
             finished.waiting.forEach(Runnable::run);
         }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param minRetainedBytes entry bytes that a group retains even if every replica has stored them. The value is small so that
  *     entries die young; otherwise all groups together would repeatedly fill the old generation
- * @param retainedBytesForUnreachable entry bytes that a group retains for unreachable replicas
+ * @param retainedBytesForUnreachable entry bytes per partition that a group retains for unreachable replicas
  * @param maxRetainedBytes entry bytes that a group retains for a reachable but lagging replica, which gets a state transfer
  *     beyond that
  * @param memoryBytes the node's memory budget for the entries of all groups
@@ -40,12 +40,14 @@ public record GroupSettings(
     public static final GroupSettings DEFAULT =
             new GroupSettings(RAFT, 16 << 10, 256 << 10, 16 << 20, 40L << 20, Limits.RECEIPT_MILLIS);
 
-    /** The members that compaction may leave behind when a group retains this many bytes. */
-    Event.LeftBehind leftBehindAt(long bytes) {
+    /** The members that compaction may leave behind when a log with this many partitions retains this many bytes. */
+    Event.LeftBehind leftBehindAt(long bytes, int partitions) {
         if (bytes > maxRetainedBytes) {
             return Event.LeftBehind.ANY;
         }
-        return bytes > retainedBytesForUnreachable ? Event.LeftBehind.UNRESPONSIVE : Event.LeftBehind.NONE;
+        return bytes > (long) partitions * retainedBytesForUnreachable
+                ? Event.LeftBehind.UNRESPONSIVE
+                : Event.LeftBehind.NONE;
     }
 
     /** The factor for the election timeout while messages are delayed by this much. */

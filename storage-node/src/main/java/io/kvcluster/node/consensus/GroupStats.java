@@ -6,21 +6,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the leader of each local group and counts Raft events since startup. Any thread may read it. */
 final class GroupStats implements GroupEvents {
-    private static final GroupStatus STARTED = new GroupStatus(null, Term.NONE, 0);
+    private static final GroupStatus STARTED = new GroupStatus(null, Term.NONE);
 
-    /** @param lag the lag of the slowest member in entries, if this store leads */
-    private record GroupStatus(@Nullable String leader, Term term, long lag) {}
+    private record GroupStatus(@Nullable String leader, Term term) {}
 
     private final String storeId;
     private final GroupEvents next;
     /** Indexed by partition; null if the group is not running on this node. */
     private final AtomicReferenceArray<@Nullable GroupStatus> groups;
+
+    /** By partition: the lag of the slowest member in entries, if this store leads. */
+    private final AtomicLongArray lags;
 
     private final LongAdder electionsWon = new LongAdder();
     private final LongAdder keysPromoted = new LongAdder();
@@ -30,6 +33,7 @@ final class GroupStats implements GroupEvents {
         this.storeId = storeId;
         this.next = next;
         this.groups = new AtomicReferenceArray<>(partitions);
+        this.lags = new AtomicLongArray(partitions);
     }
 
     @Override
@@ -46,20 +50,18 @@ final class GroupStats implements GroupEvents {
 
     @Override
     public void leaderChanged(int partition, @Nullable String leader, Term term) {
-        groups.set(partition, new GroupStatus(leader, term, 0));
-        if (storeId.equals(leader)) {
-            electionsWon.increment();
-        }
+        groups.set(partition, new GroupStatus(leader, term));
+        lags.set(partition, 0);
         next.leaderChanged(partition, leader, term);
     }
 
-    @Override
-    public void lagMeasured(int partition, long entries) {
-        GroupStatus before = groups.get(partition);
-        if (before != null && before.lag() != entries) {
-            groups.set(partition, new GroupStatus(before.leader(), before.term(), entries));
-        }
-        next.lagMeasured(partition, entries);
+    void electionWon() {
+        electionsWon.increment();
+    }
+
+    /** Called on each tick while this store leads a log, with the lag of the slowest member. */
+    void lagMeasured(List<Integer> partitions, long entries) {
+        partitions.forEach(partition -> lags.setOpaque(partition, entries));
     }
 
     @Override
@@ -103,7 +105,7 @@ final class GroupStats implements GroupEvents {
             GroupStatus standing = groups.get(partition);
             if (standing != null && storeId.equals(standing.leader())) {
                 led.add(new RaftGroups.LedGroup(
-                        partition, standing.term().epoch(), standing.term().election(), standing.lag()));
+                        partition, standing.term().epoch(), standing.term().election(), lags.get(partition)));
             }
         }
         return led;

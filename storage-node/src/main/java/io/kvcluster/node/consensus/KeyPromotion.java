@@ -35,7 +35,7 @@ final class KeyPromotion {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final RaftContext context;
-    private final RaftReplica replica;
+    private final PartitionLog replica;
     private final Ring ring;
     private final int partition;
     private final boolean localOnly;
@@ -77,7 +77,7 @@ final class KeyPromotion {
      */
     KeyPromotion(
             RaftContext context,
-            RaftReplica replica,
+            PartitionLog replica,
             Ring ring,
             int partition,
             boolean localOnly,

@@ -48,7 +48,7 @@ final class LeaderExecutor {
     private static final Proposal IGNORE_OUTCOME = new Proposal() {};
 
     private final RaftContext context;
-    private final RaftReplica replica;
+    private final PartitionLog replica;
     private final int partition;
     private final Supplier<Ring> rings;
     private final Supplier<ConflictPolicy> policies;
@@ -71,7 +71,7 @@ final class LeaderExecutor {
 
     LeaderExecutor(
             RaftContext context,
-            RaftReplica replica,
+            PartitionLog replica,
             int partition,
             Supplier<Ring> rings,
             Supplier<ConflictPolicy> policies) {
@@ -80,10 +80,10 @@ final class LeaderExecutor {
         this.partition = partition;
         this.rings = rings;
         this.policies = policies;
-        replica.onLeaderChange(this::changeTerm);
     }
 
-    private void changeTerm() {
+    /** Call when the leader or the term changes, and when the log closes. */
+    void changeTerm() {
         Leadership ended = term;
         term = replica.isLeader() ? beginTerm() : null;
         if (ended != null) {
@@ -107,7 +107,8 @@ final class LeaderExecutor {
         replica.run(() -> tryInTerm(requester, task));
     }
 
-    private void tryInTerm(Requester requester, Consumer<KeyGate> task) {
+    /** As {@link #inTerm}, from a task of the group. */
+    void tryInTerm(Requester requester, Consumer<KeyGate> task) {
         if (acceptOrRefuse(requester)
                 && term != null
                 && term.gate().loadOrQueue(requester, () -> tryInTerm(requester, task))) {
@@ -207,6 +208,7 @@ final class LeaderExecutor {
 
         afterReadIndex(
                 callback,
+                false,
                 () -> whenPromotionCommitted(write.key(), callback, () -> tryWrite(write, callback), () -> {
                     LoggedRecord entry = replica.newestCommitted(write.key());
                     KeyRecord committed = entry == null ? null : entry.record;
@@ -233,7 +235,11 @@ final class LeaderExecutor {
     /** Runs the task once the key's latest entry is committed or replaced. */
     void afterLatest(Key key, Requester callback, Runnable then) {
         LoggedRecord latest = replica.newest(key);
-        replica.whenCommitted(latest == null ? 0 : latest.entry.index, callback::isAbandoned, () -> replica.run(then));
+        if (latest == null) {
+            replica.run(then);
+        } else {
+            replica.share.whenCommitted(latest.entry, callback::isAbandoned, () -> replica.run(then));
+        }
     }
 
     private void whenTimestampReserved(RecordMeta current, Runnable then) {
@@ -254,7 +260,7 @@ final class LeaderExecutor {
         if (latest == null || replica.newestCommitted(key) != null || isStoredAsOwned(key)) {
             now.run();
         } else {
-            replica.whenCommitted(latest.entry.index, callback::isAbandoned, () -> replica.run(retry));
+            replica.share.whenCommitted(latest.entry, callback::isAbandoned, () -> replica.run(retry));
         }
     }
 
@@ -285,11 +291,11 @@ final class LeaderExecutor {
 
     void confirmLeadership(Consumer<Boolean> then) {
         replica.run(() -> {
-            if (!replica.isLeader() || replica.isRecovering() || replica.readObstacle() != null) {
+            if (!replica.isLeader() || replica.isRecovering() || replica.share.admission.readObstacle() != null) {
                 then.accept(false);
                 return;
             }
-            replica.read(new PendingRead() {
+            replica.share.read(false, new PendingRead() {
                 @Override
                 public void ready() {
                     then.accept(true);
@@ -309,6 +315,7 @@ final class LeaderExecutor {
         if (proceeds && ownedMetaOrPromote(key, callback, retry) != null) {
             afterReadIndex(
                     callback,
+                    false,
                     () -> whenPromotionCommitted(
                             key,
                             callback,
@@ -387,12 +394,12 @@ final class LeaderExecutor {
     }
 
     /** <b>Must</b>: only the current term counts. The caller has not seen the locks that a later one inherits. */
-    void afterReadIndex(Requester callback, Runnable then) {
-        if (callback.refuseIf(replica.readObstacle())) {
+    void afterReadIndex(Requester callback, boolean wholeLog, Runnable then) {
+        if (callback.refuseIf(replica.share.admission.readObstacle())) {
             return;
         }
         Leadership started = term;
-        replica.read(new PendingRead() {
+        replica.share.read(wholeLog, new PendingRead() {
             @Override
             public void ready() {
                 if (started != null && started.log().isOpen()) {
@@ -435,7 +442,7 @@ final class LeaderExecutor {
             if (!entry.isRelease || isOnlyWriter()) {
                 return entry.meta();
             }
-            replica.storeNow(); // store the release now; the key can be promoted again afterwards
+            replica.share.storeNow(); // store the release now; the key can be promoted again afterwards
             context.loop().schedule(RETRY_NANOS, () -> replica.run(waiter.retry()));
             return null;
         }
@@ -484,6 +491,7 @@ final class LeaderExecutor {
         replica.run(() -> {
             RecordView held = replica.stateMachine().lookup(key);
             boolean may = term != null
+                    && !replica.isRecovering()
                     && term.gate().isFree(key)
                     && replica.writeObstacle(null) == null
                     && replica.newest(key) == null

@@ -1,14 +1,18 @@
 package io.kvcluster.node.consensus;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.replica.RecordView;
 import io.kvcluster.node.replica.WriteListener;
+import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Applies the intact entries of a damaged Raft log before the log is discarded. Only one entry is in memory at a time
@@ -19,19 +23,22 @@ import java.util.Queue;
 final class LogSalvage {
     private static final long RETRY_NANOS = 50_000_000;
 
-    private record Request(int partition, RaftStateMachine copy, long first, long last, Runnable done) {}
+    private record Request(LogLayout log, long first, long last, Runnable done) {}
 
     private final RaftContext context;
+    private final List<Loop> loops;
+
     /** The first request is in progress. */
     private final Queue<Request> requests = new ArrayDeque<>();
 
-    LogSalvage(RaftContext context) {
+    LogSalvage(RaftContext context, List<Loop> loops) {
         this.context = context;
+        this.loops = loops;
     }
 
     /** @param done runs when the records of the intact entries from {@code first} to {@code last} are durable */
-    void apply(int partition, RaftStateMachine copy, long first, long last, Runnable done) {
-        Request request = new Request(partition, copy, first, last, done);
+    void apply(LogLayout log, long first, long last, Runnable done) {
+        Request request = new Request(log, first, last, done);
         requests.add(request);
         if (requests.size() == 1) {
             read(request, first);
@@ -40,7 +47,7 @@ final class LogSalvage {
 
     private void read(Request request, long index) {
         if (index <= request.last()) {
-            context.loader().load(request.partition(), index, 1, () -> true, found -> decode(request, index, found));
+            context.loader().load(request.log().number(), index, 1, () -> true, found -> decode(request, index, found));
             return;
         }
         requests.remove();
@@ -52,27 +59,37 @@ final class LogSalvage {
     }
 
     private void decode(Request request, long index, List<byte[]> found) {
-        RaftEntry entry = found.isEmpty() ? null : RaftEntry.decodeOrNull(found.getFirst());
-        write(request, index, entry == null ? List.of() : entry.records);
+        RaftEntry entry =
+                found.isEmpty() ? null : RaftEntry.decodeOrNull(UnsafeByteOperations.unsafeWrap(found.getFirst()));
+        List<RaftEntry.Content> records = entry == null ? List.of() : entry.records();
+        AtomicInteger unfinished = new AtomicInteger(records.size() + 1);
+        Runnable finished = () -> {
+            if (unfinished.decrementAndGet() == 0) {
+                context.loop().post(() -> read(request, index + 1));
+            }
+        };
+        for (RaftEntry.Content record : records) {
+            int partition = request.log().partitionOf(record.key());
+            loops.get(partition % loops.size()).post(() -> write(partition, record, finished));
+        }
+        finished.run();
     }
 
-    private void write(Request request, long index, List<LoggedRecord> remaining) {
-        if (remaining.isEmpty()) {
-            read(request, index + 1);
-            return;
-        }
-        LoggedRecord first = remaining.getFirst();
-        Runnable next = () -> write(request, index, remaining.subList(1, remaining.size()));
-        if (first.record == null || first.isRelease || isSuperseded(request.copy(), first.key, first.record)) {
-            next.run();
+    /** Runs on the partition's loop. */
+    private void write(int partition, RaftEntry.Content content, Runnable done) {
+        RaftStateMachine copy = context.stateMachines().apply(partition);
+        KeyRecord record = Objects.requireNonNull(content.record());
+        if (content.isRelease() || isSuperseded(copy, content.key(), record)) {
+            done.run();
         } else {
-            request.copy()
-                    .store(
-                            first.key,
-                            first.record,
-                            first.encoded(),
-                            WriteListener.of(
-                                    next, _ -> context.loop().schedule(RETRY_NANOS, () -> read(request, index))));
+            copy.store(
+                    content.key(),
+                    record,
+                    content.encoded().toByteArray(),
+                    WriteListener.of(
+                            done,
+                            _ -> loops.get(partition % loops.size())
+                                    .schedule(RETRY_NANOS, () -> write(partition, content, done))));
         }
     }
 

@@ -1,16 +1,15 @@
 package io.kvcluster.node.consensus;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import org.jspecify.annotations.Nullable;
 
-/** One record of a {@link RaftEntry}. */
+/** One record of an {@link EntryPart}. */
 final class LoggedRecord {
-    final RaftEntry entry;
+    final EntryPart entry;
+    final int partition;
     final Key key;
 
     /** Whether it releases a deleted key to leaderless quorums. Such a record is alone in its entry. */
@@ -30,12 +29,14 @@ final class LoggedRecord {
 
     private boolean stored;
 
-    LoggedRecord(RaftEntry entry, Key key, KeyRecord record, ByteString encoded) {
+    LoggedRecord(EntryPart entry, int partition, RaftEntry.Content content) {
         this.entry = entry;
-        this.key = key;
-        this.record = record;
-        this.encoded = encoded;
-        this.isRelease = record.ownership() == KeyOwnership.RELEASED && !InternalKeys.includes(key);
+        this.partition = partition;
+        this.key = content.key();
+        this.record = content.record();
+        this.evictedMeta = content.evictedMeta();
+        this.encoded = content.encoded();
+        this.isRelease = content.isRelease();
     }
 
     /** Whether this record, or a later one of the key, is durable in the replica. */
@@ -70,5 +71,6 @@ final class LoggedRecord {
         older = null;
         record = null;
         evictedMeta = null;
+        encoded = ByteString.EMPTY;
     }
 }

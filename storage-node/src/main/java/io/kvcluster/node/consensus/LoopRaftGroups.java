@@ -1,23 +1,15 @@
 package io.kvcluster.node.consensus;
 
 import com.google.protobuf.ByteString;
-import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.coordinator.GroupLeaders.Callback;
-import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
-import io.kvcluster.node.coordinator.GroupLeaders.Requester;
-import io.kvcluster.node.coordinator.GroupLeaders.Write;
 import io.kvcluster.node.peer.MalformedMessageException;
-import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.seams.Loop;
-import io.kvcluster.node.version.Hlc;
-import io.kvcluster.node.version.KeyOwnership;
-import io.kvcluster.node.version.RecordMeta;
+import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.proto.raft.GroupHeartbeats;
 import io.kvcluster.proto.ring.Member;
 import io.kvcluster.proto.ring.Mode;
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.RaftMembers;
+import io.kvcluster.ring.LogName;
 import io.kvcluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,13 +18,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft groups of one core loop. A group that never had an entry is dormant: it starts with the first operation that
+ * The Raft logs whose heads belong to one core loop. A partition's first log is dormant until it has an entry: it starts with the first operation that
  * needs it or the first message from another replica. Confined to its loop.
  */
 final class LoopRaftGroups implements GroupRecovery.Host {
@@ -42,6 +37,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     private static final int TICKS_BETWEEN_REPORTS = 5;
     private static final int IDLE_TICKS = 20;
+    private static final int EARLY_MESSAGE_BYTES = 256;
     private static final long SHRINK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A replica that cannot catch up must not block the rolling restart that may repair it. */
@@ -51,7 +47,14 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private final RaftGroups.Setup setup;
     private final RaftContext context;
     private final RaftUsage usage;
-    private final Map<Integer, Hosted> groups; // sized so that iteration follows partition order
+    private final LoopShares shares;
+    private final Node node;
+
+    /** By their numbers in {@link RaftLog}. */
+    private final Map<Integer, RaftReplica> groups = new TreeMap<>();
+
+    /** For a log that waits for its handover: the latest message of each peer, which may be a request for a vote. */
+    private final Map<Integer, Map<String, ByteString>> earlyMessages = new HashMap<>();
 
     private final AbandonedFences fences;
     private final ReconnectedPeers links;
@@ -63,8 +66,6 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private volatile Set<Integer> incomplete = Set.of();
 
     private volatile RaftGroups.Health health = RaftGroups.Health.STARTING;
-    private volatile long memoryUsed;
-    private volatile long oldestLockMillis;
 
     /** Whether an archive needs markers, as of the last maintenance. */
     private boolean marking;
@@ -77,26 +78,45 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     /** When the last Raft message arrived outside a batch of heartbeats. */
     private long lastMessageTick;
 
+    private final AtomicBoolean successorsDue = new AtomicBoolean();
     private boolean leaving;
     private boolean stopped;
 
-    private record Hosted(RaftReplica replica, LeaderExecutor operations, ReleaseScanner releases) {}
+    /**
+     * What the loops of this node share.
+     *
+     * @param handedOverTo by partition, the epoch of the log whose predecessor this replica has closed
+     */
+    record Node(List<RaftContext> contexts, List<LoopRaftGroups> loops, AtomicLongArray handedOverTo) {}
 
-    LoopRaftGroups(int loopIndex, RaftGroups.Setup setup, RaftContext context) {
+    LoopRaftGroups(int loopIndex, RaftGroups.Setup setup, RaftContext context, Node node) {
         this.usage = context.support();
         this.loopIndex = loopIndex;
         this.setup = setup;
-        this.groups = HashMap.newHashMap(2 * setup.replicas().size());
         this.context = context;
+        this.node = node;
+        this.shares = new LoopShares(context, this, setup.replicas().size());
         this.fences = new AbandonedFences(setup.callbacks().fenced());
         this.links = new ReconnectedPeers(context.peers());
         this.recovery = new GroupRecovery(this, setup, context);
         this.shutdown = new ShutdownTransfer(
-                context.clock(), () -> groups.values().stream().map(Hosted::replica));
+                context.clock(), () -> groups.values().forEach(RaftReplica::transferLeadership), shares::isBusy);
     }
 
     Loop loop() {
         return context.loop();
+    }
+
+    LoopShares shares() {
+        return shares;
+    }
+
+    /** The partitions of this loop. */
+    private IntStream ownPartitions() {
+        return IntStream.iterate(
+                loopIndex,
+                partition -> partition < setup.replicas().size(),
+                partition -> partition + setup.node().loops().size());
     }
 
     PromotionBudget promotions() {
@@ -149,7 +169,9 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         refreshFullDisks();
         relieveMemory();
         if (context.promotions().tick()) {
-            groups.values().forEach(hosted -> hosted.replica().releaseLogSpace());
+            node.loops()
+                    .forEach(
+                            each -> each.loop().post(() -> each.groups.values().forEach(RaftReplica::releaseLogSpace)));
         }
         shutdown.tick(ticks);
         if (++ticks % MAINTENANCE_TICKS == 0) {
@@ -157,28 +179,25 @@ final class LoopRaftGroups implements GroupRecovery.Host {
             context.recentPromotions().evict();
             marking = setup.markerMillis() != 0 && usage.mayHaveTransactions();
             openEagerGroups();
-            releaseDeletedKeys();
+            if (currentRing != null) {
+                shares.maintain(currentRing);
+            }
             if (usage.hasStarted()) {
                 recovery.openDamaged();
             }
-            groups.values().forEach(hosted -> hosted.replica().maintain());
+            groups.values().forEach(RaftReplica::maintain);
         }
         if (ticks % TICKS_BETWEEN_REPORTS == 0) {
             boolean anyPeerIsSlow = !members(this::isSlow).isEmpty();
-            long oldest = 0;
-            for (Hosted hosted : groups.values()) {
-                hosted.replica().adaptElectionTimeout(anyPeerIsSlow);
-                oldest = Math.max(oldest, oldestLockMillis(hosted));
-            }
-            oldestLockMillis = oldest;
+            groups.values().forEach(group -> group.adaptElectionTimeout(anyPeerIsSlow));
+            shares.measureLocks();
             if (loopIndex == 0 && usage.haveTransactionsStarted()) {
                 setup.callbacks().measureReceipts().run();
             }
-            memoryUsed = context.memory().used();
             health = new RaftGroups.Health(
                     partitions(RaftReplica::isLeaderless),
                     partitions(group -> !group.isComplete()),
-                    partitions(RaftReplica::isStalled),
+                    partitions(RaftReplica::isBlocked),
                     !groups.isEmpty(),
                     ticks < CATCH_UP_TICKS && isCatchingUp());
         }
@@ -186,55 +205,36 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     private void tickGroups(Event.Tick tick) {
         List<String> returned = currentRing == null ? List.of() : links.among(currentRing.members());
-        for (Hosted hosted : groups.values()) {
-            if (!returned.isEmpty() && hosted.replica().isLeader()) {
-                returned.forEach(hosted.replica()::linkLost);
+        for (RaftReplica group : groups.values()) {
+            if (!returned.isEmpty() && group.isLeader()) {
+                returned.forEach(peer -> group.submit(new Event.LinkLost(peer)));
             }
-            hosted.replica().tick(tick);
-            KeyGate gate = hosted.operations().gate();
-            if (gate != null) {
-                gate.tick(marking ? setup.markerMillis() : 0);
-            }
+            group.tick(tick);
         }
+        shares.tick(marking ? setup.markerMillis() : 0);
     }
 
     private boolean isSlow(String store) {
         return setup.settings().timeoutFactorAt(context.peers().queueingDelayNanos(store)) > 1;
     }
 
-    private static long oldestLockMillis(Hosted hosted) {
-        KeyGate gate = hosted.operations().gate();
-        long timestamp = gate == null ? Long.MAX_VALUE : gate.oldestLockTimestamp();
-        return timestamp == Long.MAX_VALUE
-                ? 0
-                : Math.max(0, Hlc.millis(hosted.replica().stateMachine().now()) - Hlc.millis(timestamp));
-    }
-
-    /** The age of the oldest lock in the groups that this loop leads. A snapshot from the last few ticks. Thread-safe. */
-    long oldestLockMillis() {
-        return oldestLockMillis;
-    }
-
-    /** The groups in which a transaction may be unfinished, or that cannot tell. */
+    /** The partitions in which a transaction may be unfinished, or that cannot tell. */
     int countUnfinished() {
-        return !usage.haveTransactionsStarted()
-                ? 0
-                : (recovery.isOpeningAny() ? 1 : 0)
-                        + partitions(group -> !group.hasCaughtUp()
-                                        || group.stateMachine().hasUnfinishedWrites())
-                                .size();
+        return usage.haveTransactionsStarted()
+                ? (int) ownPartitions().filter(shares::mayBeUnfinished).count()
+                : 0;
     }
 
     private boolean isCatchingUp() {
-        return recovery.isOpeningAny()
-                || groups.values().stream().anyMatch(hosted -> !hosted.replica().hasCaughtUp());
+        return recovery.isOpeningAny() || groups.values().stream().anyMatch(group -> !group.hasCaughtUp());
     }
 
+    /** The partitions of the selected logs. */
     private List<Integer> partitions(Predicate<RaftReplica> selected) {
         List<Integer> found = new ArrayList<>();
-        for (Map.Entry<Integer, Hosted> each : groups.entrySet()) {
-            if (selected.test(each.getValue().replica())) {
-                found.add(each.getKey());
+        for (RaftReplica group : groups.values()) {
+            if (!group.isHandedOver() && selected.test(group)) {
+                found.addAll(group.layout.partitions);
             }
         }
         return found;
@@ -243,11 +243,6 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     /** A snapshot from the last few ticks. Thread-safe. */
     RaftGroups.Health health() {
         return health;
-    }
-
-    /** A snapshot from the last few ticks. Thread-safe. */
-    long memoryUsed() {
-        return memoryUsed;
     }
 
     /** The store IDs of the selected members of the ring. */
@@ -269,7 +264,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
             // The leader's Service selects one pod, so the groups of single-leader mode move together.
             Event.WarmingUp event =
                     new Event.WarmingUp(warmingUp, ring().table().getMode() != Mode.SINGLE_LEADER);
-            groups.values().forEach(hosted -> hosted.replica().warmingUp(event));
+            groups.values().forEach(group -> group.submit(event));
         }
     }
 
@@ -280,7 +275,7 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         Set<String> full = members(context.peers()::isDiskFull);
         if (!full.equals(fullDisks)) {
             fullDisks = Set.copyOf(full);
-            groups.values().forEach(hosted -> hosted.replica().disksFull(fullDisks));
+            groups.values().forEach(group -> group.submit(new Event.DisksFull(fullDisks)));
         }
     }
 
@@ -292,34 +287,18 @@ final class LoopRaftGroups implements GroupRecovery.Host {
             shrunkNanos = context.clock().nanos();
             Event.LeftBehind lacking =
                     memory.hasTooManyEntries() ? Event.LeftBehind.ANY : Event.LeftBehind.UNRESPONSIVE;
-            for (Hosted hosted : groups.values()) {
-                hosted.replica().storeNow();
-                if (pressed) {
-                    hosted.replica().shrink(lacking);
-                }
+            shares.storeNow();
+            if (pressed) {
+                groups.values().forEach(group -> group.shrink(lacking));
             }
         }
         context.loader().resume();
     }
 
-    /** Keys are not released while the partition moves, because a joining replica may not have the deletion yet. */
-    private void releaseDeletedKeys() {
-        Ring ring = currentRing;
-        if (ring != null) {
-            groups.forEach((partition, hosted) -> {
-                if (hosted.replica().isLeader() && !ring.moves(partition)) {
-                    hosted.releases().scanNextPage();
-                }
-            });
-        }
-    }
-
     private void findAbandonedFences() {
-        for (int partition = loopIndex;
-                partition < setup.replicas().size();
-                partition += setup.node().loops().size()) {
-            fences.scan(partition, setup.replicas().get(partition).stateMachine());
-        }
+        ownPartitions()
+                .forEach(partition ->
+                        fences.scan(partition, context.stateMachines().apply(partition)));
         fences.finishScan();
     }
 
@@ -327,17 +306,21 @@ final class LoopRaftGroups implements GroupRecovery.Host {
 
     /** Also runs before a message is handled, because the message may have waited for this ring. */
     @SuppressWarnings("ReferenceEquality") // a false mismatch only repeats the update
-    private void applyNewRing() {
+    void applyNewRing() {
         Ring ring = setup.node().rings().get();
         if (ring != null && ring != currentRing) {
             boolean first = currentRing == null;
             currentRing = ring;
             context.delays().follow(ring);
-            for (Integer partition : List.copyOf(groups.keySet())) {
-                applyRing(ring, partition);
+            earlyMessages.clear();
+            for (Integer number : List.copyOf(groups.keySet())) {
+                applyRing(ring, number);
             }
             if (first) {
-                openPersistedGroups();
+                ownPartitions().forEach(partition -> {
+                    recovery.openIfPersisted(partition);
+                    recovery.openIfPersisted(RaftLog.number(partition, true));
+                });
             }
             openEagerGroups();
         }
@@ -349,9 +332,10 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         if (ring == null) {
             return;
         }
-        for (int partition : partitions(RaftReplica::hasLostData)) {
-            close(partition, Objects.requireNonNull(groups.get(partition)));
-            recovery.open(partition);
+        for (RaftReplica group :
+                groups.values().stream().filter(RaftReplica::hasLostData).toList()) {
+            close(group);
+            recovery.open(group.layout.number());
         }
         moving = moving(ring);
         incomplete = Set.copyOf(partitions(group -> !group.isComplete()));
@@ -362,35 +346,58 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         return incomplete;
     }
 
-    /** In single-leader mode, and for markers, groups start before the first request. */
+    /** Whether the log always runs. Only a partition's first log can be dormant, and only until its handover. */
+    private static boolean isPermanent(Ring ring, LogName log) {
+        return log.shared() || log.epoch() != 0 || ring.isHandedOver(log.head());
+    }
+
+    /** In single-leader mode, and for markers, the other logs also start before the first request. */
     private void openEagerGroups() {
         Ring ring = currentRing;
-        if (ring == null || (!marking && ring.table().getMode() != Mode.SINGLE_LEADER)) {
+        if (ring == null) {
             return;
         }
-        for (int partition = loopIndex;
-                partition < setup.replicas().size();
-                partition += setup.node().loops().size()) {
-            if ((marking || ring.isWrittenByLeader(partition)) && takesPart(ring, partition)) {
-                withGroup(partition, () -> {});
+        for (LogName log : ring.logs()) {
+            if (isOwn(log)
+                    && (marking || isPermanent(ring, log) || ring.isWrittenByLeader(log.head()))
+                    && takesPart(ring, log.head())) {
+                recovery.open(LogLayout.number(log));
             }
         }
     }
 
+    private boolean isOwn(LogName log) {
+        return log.head() % setup.node().loops().size() == loopIndex;
+    }
+
     private List<MovingGroup> moving(Ring ring) {
         List<MovingGroup> found = new ArrayList<>();
-        for (int partition : ring.moving()) {
-            if (partition % setup.node().loops().size() == loopIndex && ring.isHolder(partition, context.storeId())) {
-                long changedEpoch = ring.changedEpoch(partition);
-                found.add(new MovingGroup(partition, changedEpoch, lacksEntriesBefore(partition, changedEpoch)));
+        for (LogName log : ring.logs()) {
+            int head = log.head();
+            if ((ring.moves(head) || ring.isHandedOver(head))
+                    && isOwn(log)
+                    && ring.log(head).equals(log)
+                    && ring.isHolder(head, context.storeId())) {
+                long changedEpoch = ring.changedEpoch(head);
+                boolean waits = lacksEntriesBefore(head, changedEpoch);
+                ring.partitionsOf(log).forEach(partition -> found.add(new MovingGroup(partition, changedEpoch, waits)));
             }
         }
         return found;
     }
 
-    boolean lacksEntriesBefore(int partition, long changedEpoch) {
-        Hosted hosted = groups.get(partition);
-        return hosted == null ? recovery.isUnread(partition) : hosted.replica().lacksEntriesBefore(changedEpoch);
+    /** @param head that of a current log */
+    boolean lacksEntriesBefore(int head, long changedEpoch) {
+        Ring ring = ring();
+        LogName log = ring.log(head);
+        return running(log) instanceof RaftReplica group
+                ? group.lacksEntriesBefore(changedEpoch)
+                : isPermanent(ring, log) || recovery.isUnread(head);
+    }
+
+    private @Nullable RaftReplica running(LogName log) {
+        RaftReplica group = groups.get(LogLayout.number(log));
+        return group != null && group.layout.name.equals(log) ? group : null;
     }
 
     /** As of the last tick. Thread-safe. */
@@ -398,99 +405,135 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         return moving;
     }
 
-    private void applyRing(Ring ring, int partition) {
-        Hosted hosted = groups.get(partition);
-        if (hosted == null) {
+    private void applyRing(Ring ring, int number) {
+        RaftReplica group = groups.get(number);
+        if (group == null) {
             return;
         }
-        RaftMembers members = GroupMembers.of(ring, partition);
-        if (takesPart(ring, partition) && !hosted.replica().isLearnerBefore(members.recoveryEpoch())) {
-            hosted.replica().changeMembership(members);
+        LogName log = group.layout.name;
+        RaftMembers members = GroupMembers.of(ring, log.head());
+        if (log.equals(LogLayout.named(ring, number))
+                && takesPart(ring, log.head())
+                && !group.isLearnerBefore(members.recoveryEpoch())) {
+            group.changeMembership(members, successorEpoch(ring, log));
         } else {
-            close(partition, hosted);
-            context.log().discard(partition);
+            close(group);
+            context.log().discard(number);
         }
     }
 
-    private void close(int partition, Hosted hosted) {
-        hosted.replica().close();
-        groups.remove(partition);
-        context.events().left(partition);
+    /** The epoch of the logs to which the ring hands this one's partitions over; 0 if they stay. */
+    private static long successorEpoch(Ring ring, LogName log) {
+        LogName current = ring.log(log.head());
+        return current.equals(log) ? 0 : current.epoch();
     }
 
-    /**
-     * False while a joining store still has an outdated replica, which is dropped before the partition is copied again.
-     */
+    private void close(RaftReplica group) {
+        group.close();
+        groups.remove(group.layout.number());
+    }
+
+    /** False while a joining store still has an outdated replica, which is dropped before the partition is copied again. */
     @Override
     public boolean takesPart(Ring ring, int partition) {
-        RaftStateMachine stateMachine = setup.replicas().get(partition).stateMachine();
-        boolean outdated =
-                ring.joins(partition, context.storeId()) && stateMachine.copyEpoch() != ring.copyEpoch(partition);
+        boolean outdated = ring.joins(partition, context.storeId())
+                && context.stateMachines().apply(partition).copyEpoch() != ring.copyEpoch(partition);
         return ring.isHolder(partition, context.storeId()) && !outdated;
     }
 
-    /** Reopens the groups that have persisted state after a restart. */
-    private void openPersistedGroups() {
-        for (int partition = loopIndex;
-                partition < setup.replicas().size();
-                partition += setup.node().loops().size()) {
-            recovery.openIfPersisted(partition);
-        }
-    }
-
-    // --- opening a group
+    // --- opening a log
 
     /**
-     * Starts the group if necessary. The caller has evidence that every member supports Raft: a message from another replica, single-leader mode,
-     * or an operation, whose coordinator has checked {@link RaftUsage}. This node's own knowledge may be incomplete after a restart.
+     * Starts the partition's own log if it is dormant. The caller has evidence that every member supports Raft: an operation,
+     * whose coordinator has checked {@link RaftUsage}. This node's own knowledge may be incomplete after a restart.
      */
-    private void withGroup(int partition, Runnable then) {
-        if (groups.containsKey(partition)) {
+    void withOwnLog(int partition, Runnable then) {
+        applyNewRing();
+        if (currentRing == null || currentRing.log(partition).shared()) {
             then.run();
         } else {
             recovery.openThen(partition, then);
         }
     }
 
-    @Override
-    public boolean isRunning(int partition) {
-        return groups.containsKey(partition);
+    /** Whether the partition's log is known to have no entry on this store. */
+    boolean isDormant(int partition) {
+        Ring ring = currentRing;
+        return ring != null
+                && (!ring.isHolder(partition, context.storeId()) || !isPermanent(ring, ring.log(partition)))
+                && !recovery.isOpening(partition);
     }
 
     @Override
-    public void refreshMembership(int partition) {
-        applyRing(ring(), partition);
+    public boolean isRunning(int number) {
+        return groups.containsKey(number);
     }
 
     @Override
-    public void start(int partition, RaftMembers members, PersistedGroup persisted) {
-        RaftStateMachine stateMachine = setup.replicas().get(partition).stateMachine();
+    public void refreshMembership(int number) {
+        applyRing(ring(), number);
+    }
+
+    @Override
+    public boolean isHandedOverTo(LogLayout log) {
+        return log.partitions.stream().allMatch(partition -> node.handedOverTo().get(partition) == log.name.epoch());
+    }
+
+    @Override
+    public void start(Ring ring, LogLayout log, PersistedGroup persisted) {
         usage.markStarted();
-        context.events().joined(partition);
-        RaftReplica group = new RaftReplica(context, partition, stateMachine, members, persisted);
+        RaftReplica group = new RaftReplica(
+                node.contexts(),
+                log,
+                GroupMembers.of(ring, log.name.head()),
+                persisted,
+                epoch -> onHandedOver(log, epoch));
+        groups.put(log.number(), group);
+        group.open(persisted, successorEpoch(ring, log.name));
         if (!fullDisks.isEmpty()) {
-            group.disksFull(fullDisks);
+            group.submit(new Event.DisksFull(fullDisks));
         }
         if (!warmingUp.isEmpty()) {
-            group.warmingUp(new Event.WarmingUp(warmingUp, false));
+            group.submit(new Event.WarmingUp(warmingUp, false));
         }
-        LeaderExecutor operations = new LeaderExecutor(context, group, partition, this::ring, setup.policies());
-        groups.put(partition, new Hosted(group, operations, new ReleaseScanner(stateMachine, operations::release)));
+        Map<String, ByteString> early = earlyMessages.remove(log.number());
+        if (early != null) {
+            early.forEach((from, message) -> deliver(log.number(), from, message));
+        }
+        if (ring.isHandedOver(log.name.head()) || ring.members().size() == 1) {
+            group.tasks.run(group::requestElection);
+        }
+    }
+
+    private void onHandedOver(LogLayout log, long successorEpoch) {
+        log.partitions.forEach(partition -> node.handedOverTo().accumulateAndGet(partition, successorEpoch, Math::max));
+        node.loops().forEach(LoopRaftGroups::openSuccessorsSoon);
+    }
+
+    /** Thread-safe. */
+    private void openSuccessorsSoon() {
+        if (successorsDue.compareAndSet(false, true)) {
+            loop().post(() -> {
+                successorsDue.set(false);
+                applyNewRing();
+                openEagerGroups();
+            });
+        }
     }
 
     /** A store that a forced recovery excluded has no current ring. Its operations in flight end under the last one. */
-    private Ring ring() {
+    Ring ring() {
         Ring ring = setup.node().rings().get();
         return ring != null ? ring : Objects.requireNonNull(currentRing, "a Raft group is running without a ring");
     }
 
     // --- messages and operations
 
-    void receive(int partition, String from, ByteString message) {
+    void receive(int number, String from, ByteString message) {
         applyNewRing();
         relieveMemory();
         lastMessageTick = ticks;
-        deliver(partition, from, message);
+        deliver(number, from, message);
     }
 
     /**
@@ -511,125 +554,63 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         }
     }
 
-    private void deliver(int partition, String from, ByteString message) {
-        withGroup(partition, () -> {
-            Hosted hosted = groups.get(partition);
-            if (hosted != null && !stopped) {
-                try {
-                    hosted.replica().receive(from, message);
-                } catch (MalformedMessageException bad) {
-                    context.peers().reportMalformed(from, bad);
-                }
-            }
-        });
-    }
-
-    void onRepairCompleted(int partition, long peerApplied) {
-        Hosted hosted = groups.get(partition);
-        if (hosted != null) {
-            hosted.replica().onRepairCompleted(peerApplied);
+    /** A message from another replica starts a dormant log. */
+    private void deliver(int number, String from, ByteString message) {
+        if (groups.containsKey(number)) {
+            deliverIfRunning(number, from, message);
+        } else {
+            recovery.openThen(number, () -> deliverIfRunning(number, from, message));
         }
     }
 
+    private void deliverIfRunning(int number, String from, ByteString message) {
+        if (groups.get(number) instanceof RaftReplica group && !stopped) {
+            try {
+                group.receive(from, message);
+            } catch (MalformedMessageException bad) {
+                context.peers().reportMalformed(from, bad);
+            }
+        } else if (message.size() <= EARLY_MESSAGE_BYTES
+                && currentRing != null
+                && currentRing.isHandedOver(RaftLog.head(number))) {
+            earlyMessages
+                    .computeIfAbsent(number, _ -> new TreeMap<>())
+                    .put(from, ByteString.copyFrom(message.asReadOnlyByteBuffer()));
+        }
+    }
+
+    /**
+     * <b>Must</b>: each log of the partition has recorded the damage. The logs watch only their heads, whose damage is cleared
+     * first.
+     */
     boolean hasRecordedDamage(int partition) {
-        if (!setup.replicas().get(partition).stateMachine().damaged()) {
+        Ring ring = currentRing;
+        if (!context.stateMachines().apply(partition).damaged()) {
             return true;
         }
-        Hosted hosted = groups.get(partition);
-        return hosted == null
-                ? currentRing != null && !recovery.isOpening(partition)
-                : !hosted.replica().hasLostData();
+        return ring != null
+                && hasRecordedDamage(ring.log(partition), partition)
+                && (!ring.isHandedOver(partition) || hasRecordedDamage(ring.previousLog(partition), partition));
     }
 
-    long applied(int partition) {
-        Hosted hosted = groups.get(partition);
-        return hosted == null ? 0 : hosted.replica().storedUpTo();
-    }
-
-    /** Whether the local replica has this version of the key or a later one. */
-    boolean holds(int partition, Key key, long version) {
-        RecordMeta meta = setup.replicas().get(partition).stateMachine().visibleMeta(key);
-        return meta != null && meta.ownership() == KeyOwnership.OWNED && meta.greatestHlc() >= version;
-    }
-
-    Outcome.@Nullable Promotion recentPromotion(int partition, Key key) {
-        Hosted hosted = groups.get(partition);
-        return hosted == null
-                ? null
-                : context.recentPromotions().find(key, hosted.replica().term());
-    }
-
-    /** False while the log is still being loaded, and if this replica has lost entries: an acknowledged write may be missing then. */
-    void whenShown(int partition, Consumer<Boolean> then) {
-        boolean whole = hasWholeLog(partition);
-        Hosted hosted = groups.get(partition);
-        if (whole && hosted != null) {
-            hosted.replica().whenStored(then);
-        } else {
-            then.accept(whole);
+    private boolean hasRecordedDamage(LogName log, int partition) {
+        if (log.head() != partition) {
+            return !context.stateMachines().apply(log.head()).damaged();
         }
+        return running(log) instanceof RaftReplica group ? !group.hasLostData() : isDormant(partition);
     }
 
-    /** False while the log is still being loaded, and if this replica has lost entries. */
-    boolean hasWholeLog(int partition) {
-        applyNewRing();
-        Hosted hosted = groups.get(partition);
-        return hosted == null
-                ? currentRing != null && !recovery.isOpening(partition)
-                : hosted.replica().isComplete();
-    }
-
-    void confirmLeadership(int partition, Consumer<Boolean> then) {
-        Hosted hosted = groups.get(partition);
-        if (hosted == null || stopped) {
-            then.accept(false);
-        } else {
-            hosted.operations().confirmLeadership(confirmed -> {
-                if (confirmed) {
-                    hosted.replica().whenAppliedAreStored(then);
-                } else {
-                    then.accept(false);
-                }
-            });
-        }
-    }
-
-    @Nullable String leader(int partition) {
-        Hosted hosted = groups.get(partition);
-        return hosted == null ? null : hosted.replica().leader();
-    }
-
-    void read(int partition, Key key, Callback callback) {
-        withLeader(partition, callback, hosted -> hosted.operations().read(key, callback));
-    }
-
-    void write(int partition, Write write, Callback callback) {
-        withLeader(partition, callback, hosted -> hosted.operations().write(write, callback));
-    }
-
-    void inTerm(int partition, Requester requester, Consumer<KeyGate> task) {
-        withLeader(partition, requester, hosted -> hosted.operations().inTerm(requester, task));
-    }
-
-    private void withLeader(int partition, Requester callback, Consumer<Hosted> then) {
+    /** A client operation was routed to this node. */
+    void requestArrived() {
         shutdown.requestArrived();
         relieveMemory();
-        withGroup(partition, () -> serveIfLeader(partition, callback, then, true));
     }
 
-    private void serveIfLeader(int partition, Requester callback, Consumer<Hosted> then, boolean mayWait) {
-        Hosted hosted = groups.get(partition);
-        if (hosted == null || stopped || leaving) {
-            callback.refused(LeaderRefusal.NOT_THE_LEADER);
-        } else if (hosted.replica().isLeader()) {
-            then.accept(hosted);
-        } else {
-            RaftReplica replica = hosted.replica();
-            replica.requestElection();
-            Runnable retry = () -> serveIfLeader(partition, callback, then, false);
-            if (!mayWait || !replica.awaitElection(callback.deadlineNanos(), retry)) {
-                callback.refused(replica.lacksVoters() ? LeaderRefusal.NO_QUORUM : LeaderRefusal.NOT_THE_LEADER);
-            }
-        }
+    boolean isStopped() {
+        return stopped;
+    }
+
+    boolean takesRequests() {
+        return !stopped && !leaving;
     }
 }

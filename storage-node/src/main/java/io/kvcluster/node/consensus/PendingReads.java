@@ -1,38 +1,15 @@
 package io.kvcluster.node.consensus;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** Tracks reads until the core confirms their read index, and then until that index is applied. */
+/** The tasks that wait until an index is applied. */
 final class PendingReads {
     private record Waiter(BooleanSupplier abandoned, Runnable then) {}
 
-    private final Map<Long, PendingRead> unconfirmed = new HashMap<>();
     private final TreeMap<Long, List<Waiter>> waitingForApply = new TreeMap<>();
-    private long tokens;
-
-    /** Returns the token that identifies the read to the core. */
-    long add(PendingRead read) {
-        unconfirmed.put(++tokens, read);
-        return tokens;
-    }
-
-    void lost(long token) {
-        take(token).failed();
-    }
-
-    /**
-     * The core confirmed the read.
-     *
-     * @param applied the last applied index
-     */
-    void readable(long token, long index, long applied) {
-        await(index, applied, take(token)::ready);
-    }
 
     void await(long index, long applied, Runnable then) {
         await(index, applied, () -> false, then);
@@ -62,13 +39,5 @@ final class PendingReads {
                     .getValue()
                     .forEach(waiter -> waiter.then().run());
         }
-    }
-
-    private PendingRead take(long token) {
-        PendingRead read = unconfirmed.remove(token);
-        if (read == null) {
-            throw new IllegalStateException("read " + token + " was completed twice");
-        }
-        return read;
     }
 }

@@ -13,6 +13,7 @@ import io.kvcluster.raft.VoterHistory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The persisted state from which a group is reopened. */
 record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> entries) {
@@ -40,13 +41,22 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
      * as older than the replica.
      */
     static long epochOf(RaftLog.Recovered<RaftEntry> kept) {
+        return readableState(kept).map(state -> state.getTerm().getRing()).orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether the state belongs to an earlier log with the same head. */
+    static boolean isOfOtherLog(RaftLog.Recovered<RaftEntry> kept, long logEpoch) {
+        return readableState(kept)
+                .filter(state -> state.getLogEpoch() != logEpoch)
+                .isPresent();
+    }
+
+    private static Optional<GroupState> readableState(RaftLog.Recovered<RaftEntry> kept) {
         byte[] bytes = kept.state();
         try {
-            return bytes == null
-                    ? Long.MAX_VALUE
-                    : GroupState.parseFrom(bytes).getTerm().getRing();
+            return bytes == null ? Optional.empty() : Optional.of(GroupState.parseFrom(bytes));
         } catch (InvalidProtocolBufferException bad) {
-            return Long.MAX_VALUE;
+            return Optional.empty();
         }
     }
 
@@ -74,13 +84,15 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
                 state.getNeededSinceEpoch());
     }
 
-    /** @param released see {@link #released} */
-    static GroupState state(Effect.Persist persist, long released) {
-        GroupState.Builder state = GroupState.newBuilder()
+    /** @param before supplies the fields that the Raft core does not know */
+    static GroupState state(Effect.Persist persist, GroupState before) {
+        GroupState.Builder state = before.toBuilder()
+                .clearLastVotes()
+                .clearHeldUpTo()
+                .clearVote()
                 .setTerm(RaftCodec.encode(persist.term()))
                 .setReplica(RaftCodec.encode(persist.replica()))
                 .setStart(RaftCodec.encode(persist.start()))
-                .setReleased(released)
                 .setLossEpoch(persist.history().lossEpoch())
                 .setNeededSinceEpoch(persist.history().neededSince())
                 .setVotesUnknownUpTo(RaftCodec.encode(persist.history().unknownUpTo()));
@@ -96,11 +108,45 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
     }
 
     /**
-     * The index of the last stored entry that released a key. Entries of released keys up to this index <b>must not</b>
+     * The index of the last stored entry that released a key of the partition. Entries of released keys up to this index <b>must not</b>
      * be applied again, because quorum writes may have changed those keys since.
      */
-    long released() {
-        return state.getReleased();
+    long released(int partition) {
+        return state.getReleasedByPartitionOrDefault(partition, state.getReleased());
+    }
+
+    /** The same state for the log with this epoch. */
+    PersistedGroup inLog(long epoch) {
+        return new PersistedGroup(stored, state.toBuilder().setLogEpoch(epoch).build(), entries);
+    }
+
+    /**
+     * The state with which a replica starts a log after a handover, once it has stored all writes of the previous logs. They
+     * count as a first entry that is already compacted, so every other replica needs a state transfer.
+     */
+    static PersistedGroup afterHandover(long logEpoch) {
+        Term term = new Term(logEpoch, 0);
+        return of(
+                GroupState.newBuilder()
+                        .setLogEpoch(logEpoch)
+                        .setTerm(RaftCodec.encode(term))
+                        .setVotesUnknownUpTo(RaftCodec.encode(Term.NONE))
+                        .setReplica(RaftCodec.encode(Message.ReplicaState.INITIAL))
+                        .setStart(RaftCodec.encode(new LogPosition(1, term)))
+                        .build(),
+                List.of());
+    }
+
+    /** The state of a replica that has missed a handover. It must not lead, but has promised nothing, so its vote is complete. */
+    static PersistedGroup afterMissedHandover(long logEpoch) {
+        return of(
+                incomplete(GroupState.newBuilder(), 1, logEpoch)
+                        .setLogEpoch(logEpoch)
+                        .setTerm(RaftCodec.encode(new Term(logEpoch, 0)))
+                        .setVotesUnknownUpTo(RaftCodec.encode(Term.NONE))
+                        .setHeldUpTo(RaftCodec.encode(LogPosition.START))
+                        .build(),
+                List.of());
     }
 
     /**
@@ -120,10 +166,12 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
             next.setHeldUpTo(RaftCodec.encode(before == null || held.isUpToDateWith(before) ? held : before));
         }
         // Entries before a release must not be applied again without it.
-        if (released() > last()) {
+        if (state.getReleased() > last()
+                || state.getReleasedByPartitionMap().values().stream().anyMatch(index -> index > last())) {
             return of(
                     next.setStart(RaftCodec.encode(LogPosition.START))
                             .clearReleased()
+                            .clearReleasedByPartition()
                             .build(),
                     List.of());
         }

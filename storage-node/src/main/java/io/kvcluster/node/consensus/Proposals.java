@@ -1,27 +1,41 @@
 package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.seams.Loop;
+import io.kvcluster.raft.Term;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Queue;
 
-/** This replica's undecided proposals. Confined to the partition's loop. */
+/** One share's undecided proposals. Confined to the share's loop. */
 final class Proposals {
-    private record Proposed(RaftEntry entry, Proposal proposal) {}
+    private record Proposed(EntryPart entry, Proposal proposal) {}
 
     private final Loop loop;
-    private final Map<Long, Proposed> waiting = new TreeMap<>();
+
+    /** Those that the log has not appended yet, in order. */
+    private final Queue<Proposed> pending = new ArrayDeque<>();
+
+    private final Map<Long, Proposed> waiting = new LinkedHashMap<>();
 
     Proposals(Loop loop) {
         this.loop = loop;
     }
 
     boolean isEmpty() {
-        return waiting.isEmpty();
+        return waiting.isEmpty() && pending.isEmpty();
     }
 
-    void add(long index, RaftEntry entry, Proposal proposal) {
-        waiting.put(index, new Proposed(entry, proposal));
+    void add(EntryPart entry, Proposal proposal) {
+        pending.add(new Proposed(entry, proposal));
+    }
+
+    /** The log has appended an entry, which may be the oldest pending proposal. */
+    void appended(EntryPart entry) {
+        if (!pending.isEmpty() && pending.element().entry() == entry) {
+            waiting.put(entry.index, pending.remove());
+        }
     }
 
     boolean isWaiting(long index) {
@@ -33,18 +47,20 @@ final class Proposals {
         waiting.values().removeIf(proposed -> proposed.proposal().isAbandoned());
     }
 
-    /** Removes a proposal that the core refused. */
-    void withdraw(long index) {
-        waiting.remove(index);
+    /** The term has ended, so the log will never append the pending proposals. */
+    void losePending() {
+        for (Proposed lost = pending.poll(); lost != null; lost = pending.poll()) {
+            lost.proposal().lost();
+        }
     }
 
     /** The index and term identify an entry, even if this replica truncated it and received it again. */
-    void decided(long index, RaftEntry committed) {
-        Proposed own = waiting.remove(index);
+    void decided(long index, Term committed) {
+        Proposed own = waiting.isEmpty() ? null : waiting.remove(index);
         if (own == null) {
             return;
         }
-        if (committed.entry.term().equals(own.entry().entry.term())) {
+        if (committed.equals(own.entry().entry.term())) {
             own.proposal().committed();
         } else {
             own.proposal().lost();
@@ -59,5 +75,11 @@ final class Proposals {
                 loop.post(gone.proposal()::unknown);
             }
         }
+    }
+
+    /** Reports an unknown outcome for the pending proposals, whose share has closed. */
+    void forgetPending() {
+        pending.forEach(gone -> loop.post(gone.proposal()::unknown));
+        pending.clear();
     }
 }

@@ -66,11 +66,12 @@ final class RaftCodec {
         return GroupReplica.newBuilder()
                 .setLife(replica.generation())
                 .setWhole(replica.complete())
+                .setRestoring(replica.restoring())
                 .build();
     }
 
     static Message.ReplicaState decode(GroupReplica replica) {
-        return new Message.ReplicaState(replica.getLife(), replica.getWhole());
+        return new Message.ReplicaState(replica.getLife(), replica.getWhole(), replica.getRestoring());
     }
 
     /** @param entries the encoded entries, if the message is an append */
@@ -104,7 +105,10 @@ final class RaftCodec {
                         .setRound(rejected.round())
                         .setReplica(encode(rejected.replica())));
             case Message.StateTransfer copy ->
-                into.setCopy(GroupCopy.newBuilder().setUpTo(encode(copy.upTo())).setRound(copy.round()));
+                into.setCopy(GroupCopy.newBuilder()
+                        .setUpTo(encode(copy.upTo()))
+                        .setRound(copy.round())
+                        .setMaySkip(copy.maySkip()));
             case Message.TimeoutNow _ -> into.setTakeOver(true);
             case Message.StaleTerm _ -> into.setOutdated(true);
             case Message.Append _, Message.Appended _ ->
@@ -159,7 +163,8 @@ final class RaftCodec {
                 new Message.StateTransfer(
                         term,
                         decode(message.getCopy().getUpTo()),
-                        message.getCopy().getRound());
+                        message.getCopy().getRound(),
+                        message.getCopy().getMaySkip());
             case TAKE_OVER -> new Message.TimeoutNow(term);
             case OUTDATED -> new Message.StaleTerm(term);
             case KIND_NOT_SET, APPEND, APPENDED ->

@@ -1,20 +1,27 @@
 package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.peer.Peers;
+import io.kvcluster.node.replica.RaftStateMachine;
 import io.kvcluster.node.seams.Clock;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
+import io.kvcluster.node.version.ConflictPolicy;
+import io.kvcluster.ring.Ring;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The services that all groups of one core loop share.
+ * The services that all logs and shares of one core loop use.
  *
+ * @param rings supplies the current ring, or the last one of a store that a forced recovery has excluded
+ * @param stateMachines by partition
+ * @param memory shared by all loops
  * @param delays replication delays for fault injection
  * @param followed shared by all loops
- * @param stateTransfers starts state transfers
+ * @param hosts supplies the shares of this loop
  */
 record RaftContext(
         String storeId,
@@ -23,6 +30,9 @@ record RaftContext(
         RandomGenerator random,
         GroupSettings settings,
         Peers peers,
+        Supplier<Ring> rings,
+        Supplier<ConflictPolicy> policies,
+        IntFunction<RaftStateMachine> stateMachines,
         RaftLog log,
         Supplier<LogSpace> space,
         PromotionBudget promotions,
@@ -30,10 +40,16 @@ record RaftContext(
         RaftMemory memory,
         EntryLoader loader,
         RaftGroups.StateTransfers stateTransfers,
-        GroupEvents events,
+        GroupStats events,
         ReplicationDelays delays,
         LeadershipChecks confirmations,
         HeartbeatBatches heartbeats,
         FollowedLeaders followed,
         RaftUsage support,
-        Function<TermLog, KeyGate> gates) {}
+        Function<TermLog, KeyGate> gates,
+        Supplier<LoopShares> hosts) {
+
+    boolean hasSpace(String member) {
+        return peers.isUp(member) && !peers.isDiskFull(member);
+    }
+}

@@ -9,6 +9,7 @@ import io.kvcluster.node.peer.NodeContext;
 import io.kvcluster.node.peer.PeerRequest;
 import io.kvcluster.node.peer.RequestTable;
 import io.kvcluster.node.replica.PartitionReplica;
+import io.kvcluster.node.replica.StoredIndex;
 import io.kvcluster.node.seams.memory.MemoryUse;
 import io.kvcluster.node.storage.log.LogSpace;
 import io.kvcluster.node.storage.raft.RaftLog;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -131,6 +133,7 @@ public final class RaftGroups implements GroupLeaders {
     private final RaftUsage usage;
     private final GroupStats stats;
     private final FollowedLeaders followed;
+    private final RaftMemory memory;
     private final List<LoopRaftGroups> loops = new ArrayList<>();
 
     public RaftGroups(Setup setup, GroupEvents events) {
@@ -140,15 +143,17 @@ public final class RaftGroups implements GroupLeaders {
         this.followed = new FollowedLeaders(setup.replicas().size());
         Disk disk = setup.storage().disk();
         PromotionBudget.Granted granted = new PromotionBudget.Granted(new AtomicLong(), new AtomicLong());
+        this.memory = new RaftMemory(
+                setup.settings().memoryBytes(),
+                disk.headroomBytes(),
+                setup.node().memory().account(MemoryUse.RAFT));
+        LoopRaftGroups.Node node = new LoopRaftGroups.Node(
+                new ArrayList<>(), loops, new AtomicLongArray(setup.replicas().size()));
         for (int i = 0; i < setup.node().loops().size(); i++) {
+            int index = i;
             RandomGenerator random = setup.randoms().get();
             long memoryBytes =
                     setup.settings().memoryBytes() / setup.node().loops().size();
-            RaftMemory memory = new RaftMemory(
-                    memoryBytes,
-                    () -> disk.headroomBytes().getAsLong()
-                            / setup.node().loops().size(),
-                    setup.node().memory().account(MemoryUse.RAFT));
             RaftContext context = new RaftContext(
                     setup.node().storeId(),
                     setup.node().loops().get(i),
@@ -156,6 +161,9 @@ public final class RaftGroups implements GroupLeaders {
                     random,
                     setup.settings(),
                     setup.node().peers(),
+                    () -> loops.get(index).ring(),
+                    setup.policies(),
+                    partition -> setup.replicas().get(partition).stateMachine(),
                     setup.storage().log(),
                     disk.space(),
                     new PromotionBudget(disk, setup.node().clock(), granted),
@@ -175,8 +183,10 @@ public final class RaftGroups implements GroupLeaders {
                     new HeartbeatBatches(setup.node().peers()),
                     followed,
                     usage,
-                    setup.callbacks().gates());
-            loops.add(new LoopRaftGroups(i, setup, context));
+                    setup.callbacks().gates(),
+                    () -> loops.get(index).shares());
+            node.contexts().add(context);
+            loops.add(new LoopRaftGroups(i, setup, context, node));
         }
     }
 
@@ -224,7 +234,8 @@ public final class RaftGroups implements GroupLeaders {
                 BodyCase.GROUP_MESSAGE,
                 request -> loopOf(request.partition())
                         .receive(
-                                request.partition(),
+                                RaftLog.number(
+                                        request.partition(), request.message().getSharedLog()),
                                 request.storeId(),
                                 request.message().getGroupMessage()));
         table.registerPartitionService(BodyCase.GROUP_HEARTBEATS, this::receiveHeartbeats);
@@ -258,13 +269,13 @@ public final class RaftGroups implements GroupLeaders {
      * A repair session copied all records that the peer held when it had stored the entries up to this index. Call on
      * the partition's loop.
      */
-    public void onRepairCompleted(int partition, long peerApplied) {
-        loopOf(partition).onRepairCompleted(partition, peerApplied);
+    public void onRepairCompleted(int partition, String peer, StoredIndex copied) {
+        sharesOf(partition).onRepairCompleted(partition, peer, copied);
     }
 
-    /** The last index whose record is durable in the replica. Call on the partition's loop. */
-    public long applied(int partition) {
-        return loopOf(partition).applied(partition);
+    /** Call on the partition's loop. */
+    public StoredIndex storedIndex(int partition) {
+        return sharesOf(partition).storedIndex(partition);
     }
 
     /**
@@ -280,7 +291,7 @@ public final class RaftGroups implements GroupLeaders {
      * has lost entries. Call on the partition's loop.
      */
     public boolean hasWholeLog(int partition) {
-        return loopOf(partition).hasWholeLog(partition);
+        return sharesOf(partition).hasWholeLog(partition);
     }
 
     /** False while the partition is damaged and its group has not recorded that yet. Call on the partition's loop. */
@@ -300,7 +311,10 @@ public final class RaftGroups implements GroupLeaders {
 
     /** The age of the oldest lock in the groups that this store leads; 0 for none. Thread-safe. */
     public long oldestLockMillis() {
-        return loops.stream().mapToLong(LoopRaftGroups::oldestLockMillis).max().orElse(0);
+        return loops.stream()
+                .mapToLong(loop -> loop.shares().oldestLockMillis())
+                .max()
+                .orElse(0);
     }
 
     /** The stored slots and receipts. Thread-safe. */
@@ -333,10 +347,10 @@ public final class RaftGroups implements GroupLeaders {
 
     /** Whether this replica lost data and has not been restored yet. Thread-safe. */
     public boolean isIncomplete(int partition) {
-        return loopOf(partition).incomplete().contains(partition);
+        return loops.stream().anyMatch(loop -> loop.incomplete().contains(partition));
     }
 
-    /** The state of each moving partition that this store holds. Thread-safe. */
+    /** The state of each partition of this store that moves or is handed over. Thread-safe. */
     public List<MovingGroup> moving() {
         return loops.stream().flatMap(loop -> loop.moving().stream()).toList();
     }
@@ -367,12 +381,17 @@ public final class RaftGroups implements GroupLeaders {
     }
 
     private static List<Integer> sorted(List<Health> all, Function<Health, List<Integer>> partitions) {
-        return all.stream().map(partitions).flatMap(List::stream).sorted().toList();
+        return all.stream()
+                .map(partitions)
+                .flatMap(List::stream)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Heap used by the entries of all groups. Thread-safe. */
     public long memoryBytes() {
-        return loops.stream().mapToLong(LoopRaftGroups::memoryUsed).sum();
+        return memory.used();
     }
 
     public long memoryLimitBytes() {
@@ -411,47 +430,51 @@ public final class RaftGroups implements GroupLeaders {
      * its locks. Otherwise refuses the requester. Call on the partition's loop.
      */
     public void inTerm(int partition, Requester requester, Consumer<KeyGate> task) {
-        loopOf(partition).inTerm(partition, requester, task);
+        sharesOf(partition).withLeader(partition, requester, leader -> leader.inTerm(requester, task));
     }
 
     private LoopRaftGroups loopOf(int partition) {
         return loops.get(partition % loops.size());
     }
 
+    private LoopShares sharesOf(int partition) {
+        return loopOf(partition).shares();
+    }
+
     // --- for coordinators
 
     @Override
     public @Nullable String leader(int partition) {
-        return loopOf(partition).leader(partition);
+        return sharesOf(partition).leader(partition);
     }
 
     @Override
     public boolean holds(int partition, Key key, long version) {
-        return loopOf(partition).holds(partition, key, version);
+        return sharesOf(partition).holds(partition, key, version);
     }
 
     @Override
     public Outcome.@Nullable Promotion recentPromotion(int partition, Key key) {
-        return loopOf(partition).recentPromotion(partition, key);
+        return sharesOf(partition).recentPromotion(partition, key);
     }
 
     @Override
     public void whenLogIsStored(int partition, Consumer<Boolean> then) {
-        loopOf(partition).whenShown(partition, then);
+        sharesOf(partition).whenShown(partition, then);
     }
 
     @Override
     public void read(int partition, Key key, Callback response) {
-        loopOf(partition).read(partition, key, response);
+        sharesOf(partition).withLeader(partition, response, leader -> leader.read(key, response));
     }
 
     @Override
     public void write(int partition, Write write, Callback response) {
-        loopOf(partition).write(partition, write, response);
+        sharesOf(partition).withLeader(partition, response, leader -> leader.write(write, response));
     }
 
     @Override
     public void confirmLeadership(int partition, Consumer<Boolean> then) {
-        loopOf(partition).confirmLeadership(partition, then);
+        sharesOf(partition).confirmLeadership(partition, then);
     }
 }

@@ -2,12 +2,13 @@ package io.kvcluster.node.consensus;
 
 import io.kvcluster.node.seams.memory.MemoryAccount;
 import io.kvcluster.node.seams.memory.Priority;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * One core loop's share of the node's budget for Raft entries, in memory and on disk. Every entry is in the log, so its
+ * The node's budget for Raft entries, in memory and on disk. Every entry is in the log, so its
  * payload can be evicted and read back; only entries that are being written, or whose client is waiting, must stay in
- * memory. Confined to its loop.
+ * memory. Thread-safe.
  *
  * <p>Large proposals stop at two thirds of the budget, small ones at five sixths.
  * The rest is for entries from other leaders and for applying committed
@@ -17,9 +18,9 @@ public final class RaftMemory {
     private final long limit;
     private final MemoryAccount account;
     private final LongSupplier headroom;
-    private long used;
-    private long unstored;
-    private long metadata;
+    private final AtomicLong used = new AtomicLong();
+    private final AtomicLong unstored = new AtomicLong();
+    private final AtomicLong metadata = new AtomicLong();
 
     /** @param headroom the bytes of records for which the disk is guaranteed to have space */
     RaftMemory(long limit, LongSupplier headroom, MemoryAccount account) {
@@ -29,19 +30,23 @@ public final class RaftMemory {
     }
 
     long used() {
-        return used;
+        return used.get();
     }
 
     /** Negative amounts release memory. */
     public void charge(long payloadBytes, long metadataBytes) {
-        used += payloadBytes + metadataBytes;
-        metadata += metadataBytes;
-        account.charge(payloadBytes + metadataBytes);
+        if (payloadBytes + metadataBytes != 0) {
+            used.addAndGet(payloadBytes + metadataBytes);
+            account.charge(payloadBytes + metadataBytes);
+        }
+        if (metadataBytes != 0) {
+            metadata.addAndGet(metadataBytes);
+        }
     }
 
     /** Counts entries with values whose records are not written yet, evicted or not. */
     public void chargeUnstored(long bytes) {
-        unstored += bytes;
+        unstored.addAndGet(bytes);
     }
 
     /** Large values stop earlier, so that they cannot starve small ones. */
@@ -52,17 +57,17 @@ public final class RaftMemory {
     /** As {@link #admitsValue}, for values that are only read. */
     public boolean admitsLoad(long bytes) {
         return bytes <= Priority.SMALL_BYTES
-                ? used < limit / 6 * 5
-                : used < limit / 3 * 2 && (used <= limit / 8 || account.hasRoom());
+                ? used.get() < limit / 6 * 5
+                : used.get() < limit / 3 * 2 && (used.get() <= limit / 8 || account.hasRoom());
     }
 
     /** The records of the pending entries should be written now: more of them might not fit on a disk that is nearly full. */
     boolean lacksHeadroom() {
-        return unstored >= headroom.getAsLong();
+        return unstored.get() >= headroom.getAsLong();
     }
 
     boolean isExhausted() {
-        return used >= limit;
+        return used.get() >= limit;
     }
 
     /**
@@ -70,16 +75,16 @@ public final class RaftMemory {
      * sent and applied.
      */
     boolean admitsReads() {
-        return !isExhausted() || used - metadata < limit / 3;
+        return !isExhausted() || used.get() - metadata.get() < limit / 3;
     }
 
     /** Groups should release the entries that they do not need in memory. */
     boolean isUnderPressure() {
-        return used > limit / 3 || !account.hasRoom();
+        return used.get() > limit / 3 || !account.hasRoom();
     }
 
     /** Evicting payloads is not enough: entries that are retained for slow followers have to go too. */
     boolean hasTooManyEntries() {
-        return metadata > limit / 3;
+        return metadata.get() > limit / 3;
     }
 }

@@ -1,190 +1,274 @@
 package io.kvcluster.node.consensus;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import io.kvcluster.node.command.Key;
-import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.peer.MalformedMessageException;
 import io.kvcluster.node.replica.RaftStateMachine;
-import io.kvcluster.node.storage.log.LogSpace;
-import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.replica.StoredIndex;
+import io.kvcluster.proto.raft.GroupGap;
+import io.kvcluster.proto.raft.GroupState;
 import io.kvcluster.raft.Effect;
+import io.kvcluster.raft.Entry;
 import io.kvcluster.raft.Event;
 import io.kvcluster.raft.LogPosition;
 import io.kvcluster.raft.Message;
+import io.kvcluster.raft.PersistentState;
 import io.kvcluster.raft.Raft;
 import io.kvcluster.raft.RaftMembers;
 import io.kvcluster.raft.Term;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Queue;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of a partition's Raft group. It passes events to the Raft core one at a time and executes all effects of
- * a step before the next. Confined to the partition's loop.
+ * One replica of a Raft log. It passes events to the Raft core one at a time, executes all effects of a step before the next,
+ * and keeps the {@link LogShare}s of its partitions informed. Confined to the loop of the log's head, except where noted.
  */
-final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
-    /** How long a key listing waits for pending entries to be stored. */
-    private static final long STORE_WAIT_NANOS = 1_000_000_000;
-
-    private static final long POLL_NANOS = 2_000_000;
-
+final class RaftReplica {
     private static final int MIN_ENTRIES_PER_COMPACTION = 8;
 
+    final TaskQueue tasks;
+    final LogLayout layout;
+
     private final RaftContext context;
-    private final int partition;
+
+    /** That of the head. Damage affects all partitions of a store at once, so it stands for the others. */
     private final RaftStateMachine stateMachine;
+
     private final Raft core;
-    private final RaftEntryCache entries;
+    private final RetainedEntries entries;
     private final GroupLogWriter logWriter;
-    private final EntryApplier applier;
     private final RaftSender sender;
     private final EvictedEntries evicted;
-
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private boolean busy;
-    private boolean closed;
+    private final ReadBatches reads;
+    private final FollowerCapacity capacity;
+    private final StateTransferTracker stateTransfer;
     private final Successors successors;
-    private final ElectionWaiters electionWaiters;
+    private final GroupPulse pulse;
+    private final ElectionTimeout electionTimeout;
+    private final LongConsumer handedOver;
+
+    /** Empty once the partitions have been handed over. */
+    private volatile List<LogShare> shares;
+
+    /** By share: the last index whose records it has stored. */
+    private final long[] storedByShare;
+
+    /** Proposals of the current term. They wait for the end of the loop's iteration, or for the core to accept them. */
+    private List<Appended> queued = new ArrayList<>();
+
+    private boolean flushScheduled;
 
     private @Nullable String leader;
-    private Runnable leaderListener = () -> {};
-    private RaftMembers members;
+    private Term term;
+
+    /** The last index that is committed, and durable on this replica. */
+    private long committed;
 
     /** The last index that was offered to the core for compaction. */
     private long compactionIndex;
 
-    private final Proposals proposals;
-    private Effect.Refused.@Nullable Cause refused;
-    private final PendingReads reads = new PendingReads();
-    private final StateTransferTracker stateTransfer;
+    /** The epoch of the logs to which the partitions are being handed over; 0 if they stay. */
+    private long successorEpoch;
+
+    private boolean writingClosed;
     private long generation;
     private final boolean openedDamaged;
-    /**
-     * After winning an election while incomplete, the leader serves only once the entries up to this index are stored.
-     * Otherwise 0.
-     */
-    private long servesFrom;
-    /** Caches, for one tick, that enough replicas have space for values. */
-    private boolean acceptsValues;
-    /** This replica declined entries for lack of space since the last maintenance. */
-    private boolean declined;
-
     private boolean caughtUp;
-    private final GroupPulse pulse;
-    private final ElectionTimeout electionTimeout;
 
+    // These are hints for the shares. They decide only whether a request is worth a try.
+    private volatile RaftMembers members;
+    private volatile Effect.Refused.@Nullable Cause refusal = Effect.Refused.Cause.NOT_THE_LEADER;
+    private volatile boolean servesReads;
+    private volatile boolean campaigning;
+    private volatile boolean failedElection;
+    private volatile boolean stalled;
+    private volatile boolean current;
+
+    /** An entry for the log, with its parts by share. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    private record Appended(RaftEntry entry, EntryPart[] parts) {}
+
+    /**
+     * @param contexts by loop
+     * @param handedOver receives the epoch of the next logs, once the replica has durably stored all writes of a log that its partitions leave
+     */
     RaftReplica(
-            RaftContext context,
-            int partition,
-            RaftStateMachine stateMachine,
+            List<RaftContext> contexts,
+            LogLayout layout,
             RaftMembers members,
-            PersistedGroup persisted) {
-        this.context = context;
-        this.proposals = new Proposals(context.loop());
+            PersistedGroup persisted,
+            LongConsumer handedOver) {
+        this.context = contexts.get(layout.loops.getLast());
+        this.layout = layout;
+        this.members = members;
+        this.handedOver = handedOver;
+        this.tasks = new TaskQueue(context.loop());
         this.successors = new Successors(context);
-        this.electionWaiters = new ElectionWaiters(context.loop(), context.clock());
         this.pulse = new GroupPulse(context.settings());
         this.electionTimeout = new ElectionTimeout(context);
-        this.partition = partition;
-        this.stateMachine = stateMachine;
+        this.capacity = new FollowerCapacity(context, layout);
+        this.stateTransfer = new StateTransferTracker(context, layout);
+        this.stateMachine = context.stateMachines().apply(layout.name.head());
         this.generation = stateMachine.generation();
         this.openedDamaged = stateMachine.damaged();
-
-        this.members = members;
-        this.logWriter = new GroupLogWriter(context.log(), partition, persisted.state());
-        this.entries = new RaftEntryCache(persisted.stored().start().index() + 1, context.memory());
-        for (RaftEntry entry : persisted.entries()) {
-            entries.add(entry);
-            if (entry.isRelease() && entry.index <= persisted.released()) {
-                entries.markStored(entry);
-            }
-        }
-        this.evicted = new EvictedEntries(context.loader(), partition, entries, this::run);
-        this.sender = new RaftSender(context, partition, entries, evicted);
-        this.applier =
-                new EntryApplier(this, context.loop(), stateMachine, persisted, entries, evicted, proposals, reads);
-        stateMachine.attach(entries.unstored(applier::appliedIndex));
+        this.term = persisted.stored().term();
+        this.committed = persisted.stored().start().index();
+        this.logWriter = new GroupLogWriter(context.log(), layout.number(), persisted.state());
+        this.entries = new RetainedEntries(committed + 1, context.memory());
+        this.evicted = new EvictedEntries(context.loader(), layout.number(), entries, tasks::run);
+        this.sender = new RaftSender(context, layout.name, entries, evicted);
         this.core =
                 new Raft(context.storeId(), context.settings().raft(), context.random(), members, persisted.stored());
-        this.stateTransfer = new StateTransferTracker(context, partition, core::transferTarget);
+        this.reads = new ReadBatches(context, layout.name.head(), core, tasks, this::step);
+        this.storedByShare = new long[layout.loops.size()];
+        Arrays.fill(storedByShare, committed);
+        this.shares = IntStream.range(0, persisted.state().getClosed() ? 0 : layout.loops.size())
+                .mapToObj(share -> new LogShare(contexts.get(layout.loops.get(share)), this, layout, share, persisted))
+                .toList();
     }
 
-    // --- task serialization
-
-    /** Runs the task now, or after the current task if called from one. */
-    @Override
-    public void run(Runnable task) {
-        if (busy) {
-            tasks.add(task);
-            return;
-        }
-        busy = true;
-        for (Runnable next = task; next != null; next = tasks.poll()) {
-            if (!closed) {
-                next.run();
+    /**
+     * Call once, with the state that was passed to the constructor.
+     *
+     * @param closingFor see {@link #changeMembership}
+     */
+    void open(PersistedGroup persisted, long closingFor) {
+        tasks.run(() -> {
+            successorEpoch = closingFor;
+            List<Appended> kept = persisted.entries().stream().map(this::split).toList();
+            kept.forEach(each -> entries.add(each.entry()));
+            PersistedGroup marks = new PersistedGroup(PersistentState.EMPTY, persisted.state(), List.of());
+            for (int i = 0; i < shares.size(); i++) {
+                LogShare share = shares.get(i);
+                List<EntryPart> parts = partsOf(kept, i);
+                share.tasks.submit(() -> share.open(parts, marks::released));
             }
-        }
-        busy = false;
+            if (persisted.state().hasGap()) {
+                stateTransfer.openGap(persisted.state().getGap());
+                step(new Event.Restoring(true));
+            }
+            if (shares.isEmpty()) {
+                handedOver.accept(successorEpoch);
+            }
+        });
     }
+
+    private Appended split(RaftEntry entry) {
+        return new Appended(entry, entry.split(layout));
+    }
+
+    private static List<EntryPart> partsOf(List<Appended> appended, int share) {
+        List<EntryPart> parts = new ArrayList<>(appended.size());
+        appended.forEach(each -> parts.add(each.parts()[share]));
+        return parts;
+    }
+
+    /** <b>Must</b>: the share of this loop is the last. It runs at once, and may respond to a client who then asks another loop. */
+    private void toShares(Consumer<LogShare> message) {
+        for (LogShare share : shares) {
+            share.tasks.submit(() -> message.accept(share));
+        }
+    }
+
+    /** Null once the partitions have been handed over. Thread-safe. */
+    @Nullable LogShare shareOf(int partition) {
+        List<LogShare> all = shares;
+        return all.isEmpty() ? null : all.get(layout.shareOf(partition));
+    }
+
+    // --- steps
 
     private void step(Event event) {
         step(event, 0, List.of());
     }
 
-    /** @param first the index of the first entry in {@code arriving} */
-    private void step(Event event, long first, List<RaftEntry> newEntries) {
+    /** @param arriving supplies the entries from index {@code first} on */
+    private void step(Event event, long first, List<Appended> arriving) {
         boolean wasComplete = core.isComplete();
         List<Effect> effects = core.step(event);
-        if (!wasComplete && context.storeId().equals(core.leader())) {
-            servesFrom = core.last().index();
+        publish();
+        if (!Objects.equals(core.leader(), leader) || !core.term().equals(term)) {
+            changeLeader(wasComplete);
         }
-        context.followed().publish(partition, core.followed());
-        context.followed()
-                .publishTerm(
-                        partition,
-                        core.isComplete() ? core.term() : null,
-                        context.storeId().equals(core.leader()));
         for (Effect effect : effects) {
-            execute(effect, first, newEntries);
+            execute(effect, first, arriving);
+        }
+        if (wasComplete != core.isComplete()) {
+            toShares(share -> share.setComplete(true));
+            closeIfHandedOver();
+        }
+        if (!queued.isEmpty() && refusal == null) {
+            scheduleFlush();
         }
     }
 
-    private void execute(Effect effect, long first, List<RaftEntry> newEntries) {
+    private void publish() {
+        if (successorEpoch == 0) {
+            context.followed().publish(layout.name.head(), core.followed());
+            context.followed()
+                    .publishTerm(
+                            layout,
+                            core.isComplete() ? core.term() : null,
+                            context.storeId().equals(core.leader()));
+        }
+        if (refusal != core.refusal() || servesReads != core.servesReads() || campaigning != core.isCandidate()) {
+            refusal = core.refusal();
+            servesReads = core.servesReads();
+            campaigning = core.isCandidate();
+        }
+    }
+
+    private void changeLeader(boolean wasComplete) {
+        leader = core.leader();
+        term = core.term();
+        takeQueued();
+        boolean closing = successorEpoch != 0;
+        String serving = closing ? null : leader;
+        Term next = term;
+        long servesFrom = !wasComplete && isLeader() ? core.last().index() : 0;
+        toShares(share -> share.changeLeader(serving, next, servesFrom, closing));
+        reads.failQueued();
+        if (isLeader()) {
+            context.events().electionWon();
+        }
+    }
+
+    private void execute(Effect effect, long first, List<Appended> arriving) {
         switch (effect) {
-            case Effect.Persist persist -> persist(persist, first, newEntries);
+            case Effect.Persist persist -> persist(persist, first, arriving);
             case Effect.Send(String to, Message message) -> send(to, message);
-            case Effect.Commit(long upTo) -> applier.commit(upTo);
-            case Effect.Readable(long index, List<Long> readable) ->
-                readable.forEach(token -> reads.readable(token, index, applier.appliedIndex()));
-            case Effect.ReadsFailed(List<Long> lost) -> lost.forEach(reads::lost);
-            case Effect.Refused(Effect.Refused.Cause why) -> refused = why;
-            case Effect.StartStateTransfer(String from, LogPosition _) -> stateTransfer.start(from);
-            case Effect.LeaderChanged(String peer, Term term) -> {
-                leader = peer;
-                context.events().leaderChanged(partition, peer, term);
-                leaderListener.run();
-                if (peer != null) {
-                    electionWaiters.release();
-                }
+            case Effect.Commit(long upTo) -> {
+                committed = upTo;
+                toShares(share -> share.commit(upTo));
             }
+            case Effect.Readable(long index, List<Long> readable) ->
+                readable.forEach(token -> reads.mayRead(token, index));
+            case Effect.ReadsFailed(List<Long> lost) -> lost.forEach(reads::fail);
+            case Effect.StartStateTransfer(String from, LogPosition upTo, boolean maySkip) ->
+                tasks.run(() -> startStateTransfer(from, upTo, maySkip));
+            case Effect.LeaderChanged _ -> {} // The shares have learned of it before the other effects.
+            case Effect.Refused refused ->
+                throw new IllegalStateException("the core has refused a proposal that it admitted: " + refused);
         }
     }
 
     /** <b>Must</b>: a heartbeat is not batched while appends are in flight. It could overtake them and be rejected. */
     private void send(String to, Message message) {
         boolean batched = context.heartbeats().isOpen()
+                && !layout.name.shared()
                 && (message instanceof Message.Appended
                         || (message instanceof Message.Append append
                                 && append.entries().isEmpty()
                                 && core.isUpToDate(to)));
         if (batched) {
-            context.heartbeats().add(to, partition, message);
+            context.heartbeats().add(to, layout.name.head(), message);
         } else {
             sender.send(to, message);
         }
@@ -194,102 +278,46 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
 
     void tick(Event.Tick tick) {
         checkLeaderLink();
-        run(() -> step(tick));
-        acceptsValues = false;
-        long applied = applier.appliedIndex();
-        pulse.tick(leader != null, applied, isLeader() && (applied < entries.last() || !canCommit()));
-        if (isLeader()) {
-            context.events().lagMeasured(partition, core.lag());
+        submit(tick);
+        pulse.tick(
+                leader != null,
+                committed,
+                isLeader() && (committed < entries.last() || !members.canCommit(context.peers()::isUp)));
+        failedElection = pulse.hasFailedElection();
+        stalled = pulse.isStalled();
+        current = (caughtUp || isLeader()) && !stateTransfer.hasGap();
+        if (isLeader() && successorEpoch == 0) {
+            context.events().lagMeasured(layout.partitions, core.lag());
         }
+    }
+
+    void submit(Event event) {
+        tasks.run(() -> step(event));
     }
 
     /** See {@link ElectionTimeout}. */
     void adaptElectionTimeout(boolean anyPeerIsSlow) {
         if (electionTimeout.adapt(members, anyPeerIsSlow)) {
-            int factor = electionTimeout.factor();
-            run(() -> step(new Event.Congestion(factor)));
+            submit(new Event.Congestion(electionTimeout.factor()));
         }
     }
 
     /** Called about once a second. */
     void maintain() {
         wakeDormantReplicas();
-        run(() -> {
-            proposals.dropAbandoned();
-            reads.dropAbandoned();
+        capacity.maintain(leader);
+        stateTransfer.retryGap(members);
+        tasks.run(() -> {
             discardStoredEntries();
+            closeGap();
         });
-        String from = leader;
-        if (declined && from != null) {
-            context.stateTransfers().start(partition, from); // repair fetches the deletes that free space on this node
-        }
-        declined = false;
-    }
-
-    /**
-     * Lets compaction reclaim the stored entries, without waiting for the next maintenance.
-     *
-     * <p><b>Must</b>: none is retained for a lagging replica, which may itself wait for space that it holds for this one.
-     */
-    void releaseLogSpace() {
-        storeNow();
-        run(() -> {
-            compact(Event.LeftBehind.ANY);
-            discardStoredEntries();
-        });
-    }
-
-    private void discardStoredEntries() {
-        if (entries.bytes() > context.settings().minRetainedBytes()) {
-            compact(context.settings().leftBehindAt(entries.bytes()));
-        }
-        if (logWriter.compactedBytes() > context.settings().minRetainedBytes()) {
-            writeState(() -> {});
-        }
-    }
-
-    /** Writes the records of committed entries without waiting for the next batch. */
-    void storeNow() {
-        applier.flush();
-    }
-
-    /**
-     * Frees memory: compacts stored entries, leaving the given members behind, and evicts payloads that are not needed
-     * now.
-     */
-    void shrink(Event.LeftBehind leftBehind) {
-        if (entries.bytes() == 0) {
-            return;
-        }
-        run(() -> {
-            proposals.dropAbandoned();
-            compact(leftBehind);
-            long applied = applier.appliedIndex();
-            long durable = core.durableIndex();
-            entries.evict(entry -> entry.isStored()
-                    || (entry.index > applied && entry.index <= durable && !proposals.isWaiting(entry.index)));
-        });
-    }
-
-    /** @param stores the stores whose disks are full */
-    void disksFull(Set<String> stores) {
-        run(() -> step(new Event.DisksFull(stores)));
-    }
-
-    void warmingUp(Event.WarmingUp event) {
-        run(() -> step(event));
     }
 
     private void checkLeaderLink() {
         String followed = leader;
         if (followed != null && !context.peers().isLinked(followed)) {
-            linkLost(followed);
+            submit(new Event.LinkLost(followed));
         }
-    }
-
-    /** Messages to and from the peer may have been lost. */
-    void linkLost(String peer) {
-        run(() -> step(new Event.LinkLost(peer)));
     }
 
     /**
@@ -300,16 +328,34 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
         return members.recoveryEpoch() < recoveryEpoch && members.learners().contains(context.storeId());
     }
 
-    void changeMembership(RaftMembers next) {
-        if (!next.equals(members)) {
-            members = next;
-            run(() -> step(new Event.MembershipChanged(next)));
+    /** @param closingFor the epoch of the logs to which the ring hands the partitions over; 0 if they stay */
+    void changeMembership(RaftMembers next, long closingFor) {
+        if (next.equals(members)) {
+            return;
+        }
+        if (next.recoveryEpoch() != members.recoveryEpoch()) {
+            stateTransfer.forgetSessions();
+        }
+        members = next;
+        tasks.run(() -> {
+            if (closingFor != 0) {
+                unpublish();
+                successorEpoch = closingFor;
+            }
+            step(new Event.MembershipChanged(next));
+        });
+    }
+
+    private void unpublish() {
+        if (successorEpoch == 0) {
+            context.followed().publish(layout.name.head(), null);
+            context.followed().publishTerm(layout, null, false);
         }
     }
 
     /**
-     * A client needs a leader and none is known. Only the first reachable voter in ring order campaigns, to avoid a
-     * split vote. Voters that warm up come last.
+     * A leader is needed and none is known. Only the first reachable voter in ring order campaigns, to avoid a split vote.
+     * Voters that warm up come last. Call from a task.
      */
     void requestElection() {
         String first = members.sets().getLast().voters().stream()
@@ -317,89 +363,124 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
                 .min(Comparator.comparing(context.peers()::isWarmingUp))
                 .orElse(context.storeId());
         if (leader == null && first.equals(context.storeId())) {
-            run(() -> step(new Event.Campaign()));
+            step(new Event.Campaign());
         }
     }
 
-    /** Returns true if this replica has just started to campaign, and will run the retry when that ends or takes too long. */
-    boolean awaitElection(long deadlineNanos, Runnable retry) {
-        return core.isCandidate() && !pulse.hasFailedElection() && electionWaiters.tryAdd(deadlineNanos, retry);
-    }
-
     void receive(String from, ByteString message) throws MalformedMessageException {
-        List<RaftEntry> newEntries = new ArrayList<>(1);
-        Message decoded = RaftCodec.decode(message, (after, sent) -> entries.decodeAll(after, sent, newEntries));
+        List<RaftEntry> sent = new ArrayList<>(1);
+        Message decoded = RaftCodec.decode(message, (_, encoded) -> {
+            List<Entry> described = new ArrayList<>(encoded.size());
+            for (ByteString bytes : encoded) {
+                sent.add(RaftEntry.decode(bytes));
+                described.add(sent.getLast().entry);
+            }
+            return described;
+        });
         if (decoded instanceof Message.Append append) {
-            Message accepted = trimToCapacity(append, newEntries);
-            run(() -> {
-                step(new Event.Received(from, accepted), append.previous().index() + 1, newEntries);
+            Message accepted = capacity.trim(append, sent, entries.last(), members);
+            List<Appended> arriving = new ArrayList<>(sent.size());
+            sent.forEach(entry -> arriving.add(split(entry)));
+            tasks.run(() -> {
+                step(new Event.Received(from, accepted), append.previous().index() + 1, arriving);
                 caughtUp |= append.commit() > 0 && core.commitIndex() >= append.commit();
             });
         } else if (decoded != null) {
             if (decoded instanceof Message.PreVote) {
                 checkLeaderLink(); // the sender may have noticed the leader's failure first
             }
-            run(() -> step(new Event.Received(from, decoded)));
+            submit(new Event.Received(from, decoded));
         }
     }
 
-    /** The append up to the first new value for which this replica has no memory or disk space. The leader sends the rest again. */
-    private Message.Append trimToCapacity(Message.Append append, List<RaftEntry> newEntries) {
-        boolean noMemory = context.memory().isExhausted();
-        LogSpace space = context.space().get();
-        if (!noMemory && space == LogSpace.AVAILABLE) {
-            return append;
+    // --- requests of the shares; each is a task
+
+    /** An entry of a term that has ended is dropped. Its share learns of the new leader instead. */
+    void propose(RaftEntry entry, EntryPart[] parts) {
+        if (isLeader() && entry.entry.term().equals(term)) {
+            queued.add(new Appended(entry, parts));
+            context.memory().charge(entry.payloadBytes(), 0);
+            scheduleFlush();
         }
-        for (int i = 0; i < newEntries.size(); i++) {
-            long index = append.previous().index() + 1 + i;
-            RaftEntry entry = newEntries.get(i);
-            if (entry.isDeclinable
-                    && index > entries.last()
-                    && (noMemory
-                            || (space == LogSpace.EXHAUSTED && !isNeededToCommit(index, append))
-                            || !tryJoinPromotion(entry))) {
-                declined |= !noMemory;
-                return append.truncated(i);
+    }
+
+    void read(ReadBatches.Read read) {
+        reads.add(read);
+        scheduleFlush();
+    }
+
+    /** All proposals of one iteration share a step, and with it a message to each follower. */
+    private void scheduleFlush() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            tasks.post(this::flush);
+        }
+    }
+
+    /** <b>Must</b>: no proposal is refused here, because later ones may depend on it. It waits until the term ends, if necessary. */
+    private void flush() {
+        flushScheduled = false;
+        if (!queued.isEmpty() && core.refusal() == null) {
+            List<Appended> batch = takeQueued();
+            List<Integer> sizes = new ArrayList<>(batch.size());
+            batch.forEach(each -> sizes.add(each.entry().entry.bytes()));
+            step(new Event.Propose(sizes), core.last().index() + 1, batch);
+        }
+        reads.flush(core.last().index() + queued.size());
+    }
+
+    private List<Appended> takeQueued() {
+        List<Appended> taken = queued;
+        queued = new ArrayList<>();
+        taken.forEach(each -> context.memory().charge(-each.entry().payloadBytes(), 0));
+        return taken;
+    }
+
+    void readBack(long first, List<Entry> expected, Consumer<List<ByteString>> done) {
+        evicted.read(first, expected, loaded -> {
+            if (!evicted.isUnreadable()) {
+                done.accept(loaded);
             }
+        });
+    }
+
+    void writeReleased(int share, long index, Runnable durable) {
+        logWriter.raiseReleased(layout.partitionsOfShare(share), index);
+        writeState(durable);
+    }
+
+    void onStored(int share, long index) {
+        storedByShare[share] = Math.max(storedByShare[share], index);
+        int few = context.settings().minRetainedBytes();
+        boolean worthAStep =
+                storedIndex() >= compactionIndex + MIN_ENTRIES_PER_COMPACTION || entries.bytes() > 4L * few;
+        if (entries.bytes() > few && worthAStep) {
+            compact(context.settings().leftBehindAt(entries.bytes(), layout.partitions.size()));
         }
-        return append;
-    }
-
-    /** A full disk still accepts a value that cannot commit without this replica, because it would block later deletes. */
-    private boolean isNeededToCommit(long index, Message.Append append) {
-        return index > append.commit() && !members.canCommit(this::hasSpace);
-    }
-
-    /** The first entry of a key may wait for this replica's budget, because the fenced replicas can commit it. A single leader fences none. */
-    private boolean tryJoinPromotion(RaftEntry entry) {
-        Key key = entry.records.getFirst().key;
-        return entries.newest(key) != null
-                || context.promotions().tryFollow(stateMachine, key)
-                || stateMachine.isWrittenByLeader()
-                || !members.canCommit(member ->
-                        !member.equals(context.storeId()) && context.peers().isUp(member));
+        closeIfHandedOver();
     }
 
     // --- persistence
 
-    private void persist(Effect.Persist persist, long first, List<RaftEntry> newEntries) {
-        if (persist.start().index() > entries.last()
-                || (persist.truncateFrom() > 0
-                        && persist.truncateFrom() <= persist.start().index())) {
-            entries.restart(persist.start().index());
-            proposals.forget(persist.start().index());
-            applier.restart(persist.start());
+    private void persist(Effect.Persist persist, long first, List<Appended> arriving) {
+        long start = persist.start().index();
+        if (start > entries.last() || (persist.truncateFrom() > 0 && persist.truncateFrom() <= start)) {
+            restartAfter(start);
         } else if (persist.truncateFrom() > 0) {
             entries.truncate(persist.truncateFrom());
+            toShares(share -> share.entries.truncate(persist.truncateFrom()));
         }
-        List<RaftEntry> appended = new ArrayList<>(persist.entries().size());
+        List<Appended> appended = new ArrayList<>(persist.entries().size());
+        List<RaftEntry> written = new ArrayList<>(persist.entries().size());
         for (int i = 0; i < persist.entries().size(); i++) {
             long at = persist.first() + i - first;
-            RaftEntry entry = at >= 0 && at < newEntries.size()
-                    ? newEntries.get((int) at)
-                    : RaftEntry.noOp(persist.entries().get(i).term());
+            appended.add(
+                    at >= 0 && at < arriving.size()
+                            ? arriving.get((int) at)
+                            : split(RaftEntry.noOp(persist.entries().get(i).term())));
+            RaftEntry entry = appended.getLast().entry();
             entries.add(entry);
-            appended.add(entry);
+            written.add(entry);
             if (entry.isTyped) {
                 context.support().markTypesStored();
             }
@@ -407,272 +488,162 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
                 context.support().markTransactionsStarted();
             }
         }
-        logWriter.append(persist, appended, () -> run(() -> step(new Event.Persisted(persist.number()))));
+        List<LogShare> all = appended.isEmpty() ? List.of() : shares;
+        for (int i = 0; i < all.size(); i++) {
+            LogShare share = all.get(i);
+            List<EntryPart> parts = partsOf(appended, i);
+            share.tasks.submit(() -> share.append(parts));
+        }
+        logWriter.append(persist, written, () -> submit(new Event.Persisted(persist.number())));
     }
 
     private void writeState(Runnable durable) {
-        logWriter.writeState(core.start(), entries.last(), () -> run(durable));
-    }
-
-    @Override
-    public void writeReleased(long index, Runnable durable) {
-        logWriter.raiseReleased(index);
-        writeState(durable);
+        logWriter.writeState(core.start(), entries.last(), () -> tasks.run(durable));
     }
 
     // --- compaction
 
-    @Override
-    public void entryStored() {
-        int few = context.settings().minRetainedBytes();
-        boolean worthAStep =
-                applier.storedIndex() >= compactionIndex + MIN_ENTRIES_PER_COMPACTION || entries.bytes() > 4L * few;
-        if (entries.bytes() > few && worthAStep) {
-            compact(context.settings().leftBehindAt(entries.bytes()));
+    /** <b>Must</b>: an entry counts only when all shares have stored it. */
+    private long storedIndex() {
+        return shares.isEmpty() ? committed : Longs.min(storedByShare);
+    }
+
+    /**
+     * Lets compaction reclaim the stored entries, without waiting for the next maintenance.
+     *
+     * <p><b>Must</b>: none is retained for a lagging replica, which may itself wait for space that it holds for this one.
+     */
+    void releaseLogSpace() {
+        tasks.run(() -> {
+            toShares(LogShare::storeNow);
+            compact(Event.LeftBehind.ANY);
+            discardStoredEntries();
+        });
+    }
+
+    private void discardStoredEntries() {
+        if (entries.bytes() > context.settings().minRetainedBytes()) {
+            compact(context.settings().leftBehindAt(entries.bytes(), layout.partitions.size()));
         }
+        if (logWriter.compactedBytes() > context.settings().minRetainedBytes()) {
+            writeState(() -> {});
+        }
+    }
+
+    /** Frees memory: compacts stored entries, leaving the given members behind, and evicts payloads that are not needed now. */
+    void shrink(Event.LeftBehind leftBehind) {
+        if (entries.bytes() == 0) {
+            return;
+        }
+        tasks.run(() -> {
+            compact(leftBehind);
+            long stored = storedIndex();
+            long durable = core.durableIndex();
+            boolean sending = isLeader() && !stalled;
+            entries.evict(
+                    entry -> entry.index <= stored || (!sending && entry.index > committed && entry.index <= durable));
+            toShares(share -> share.evict(durable));
+        });
     }
 
     /** Compacts stored entries, leaving at most the given members behind. */
     private void compact(Event.LeftBehind leftBehind) {
         long before = entries.bytes();
-        compactionIndex = applier.storedIndex();
+        compactionIndex = storedIndex();
         step(new Event.Compact(compactionIndex, leftBehind));
         entries.compact(core.start().index());
         logWriter.addCompactedBytes(before - entries.bytes());
     }
 
-    /** A repair session copied all records that the peer held when it had stored the entries up to this index. */
-    void onRepairCompleted(long peerApplied) {
-        LogPosition reached = stateTransfer.reached(peerApplied, () -> leader);
-        if (reached != null) {
-            run(() -> step(new Event.StateTransferred(reached)));
+    // --- state transfer
+
+    /** <b>Must</b>: a log of one partition skips nothing. A move takes its acknowledgements as proof that it has the records. */
+    private void startStateTransfer(String from, LogPosition upTo, boolean maySkip) {
+        stateTransfer.start(from, upTo.index());
+        if (stateTransfer.hasReached(upTo.index()) || shares.isEmpty()) {
+            step(new Event.StateTransferred(upTo));
+        } else if (maySkip && layout.name.shared()) {
+            step(new Event.Restoring(true));
+            step(new Event.StateTransferred(upTo));
         }
+        closeGap();
     }
 
-    // --- client operations
-
-    /** @param listener runs when the leader or the term changes, and when the replica closes */
-    void onLeaderChange(Runnable listener) {
-        leaderListener = listener;
-    }
-
-    boolean isLeader() {
-        return context.storeId().equals(leader);
-    }
-
-    @Nullable String leader() {
-        return leader;
-    }
-
-    Term term() {
-        return core.term();
-    }
-
-    /** The last index whose record is durable in the replica. Also starts writing the pending records. */
-    long storedUpTo() {
-        applier.flush();
-        return applier.storedIndex();
-    }
-
-    long lastIndex() {
-        return core.last().index();
-    }
-
-    RaftStateMachine stateMachine() {
-        return stateMachine;
-    }
-
-    /** The key's latest record in the log, committed or not; null if the stored record is current. */
-    @Nullable LoggedRecord newest(Key key) {
-        return entries.newest(key);
-    }
-
-    /** Like {@link #newest}, but only among committed entries. */
-    @Nullable LoggedRecord newestCommitted(Key key) {
-        return entries.newest(key, applier.appliedIndex());
-    }
-
-    /** Proposes the record. Returns null, or the reason for a refusal. Call only from a task of {@link #run}. */
-    Effect.Refused.@Nullable Cause propose(Key key, KeyRecord record, Proposal proposal) {
-        return propose(RaftEntry.of(core.term(), key, record), proposal);
-    }
-
-    /** As {@link #propose(Key, KeyRecord, Proposal)}, for an entry of the current term. */
-    Effect.Refused.@Nullable Cause propose(RaftEntry entry, Proposal proposal) {
-        long index = core.last().index() + 1;
-        refused = null;
-        proposals.add(index, entry, proposal);
-        step(new Event.Propose(List.of(entry.entry.bytes())), index, List.of(entry));
-        Effect.Refused.Cause why = refused;
-        if (why != null) {
-            proposals.withdraw(index);
+    /** <b>Must</b>: the gap is durable with the new start of the log. */
+    private void restartAfter(long start) {
+        boolean skipped = !stateTransfer.hasReached(start) && !shares.isEmpty();
+        if (skipped) {
+            GroupGap gap = GroupGap.newBuilder()
+                    .setLast(start)
+                    .setEpoch(members.epoch())
+                    .setFromStart(entries.last() == 0 || stateTransfer.hasGapFromStart())
+                    .build();
+            stateTransfer.openGap(gap);
+            logWriter.edit(state -> state.setGap(gap));
         }
-        return why;
+        entries.restart(start);
+        committed = start;
+        Arrays.fill(storedByShare, start);
+        toShares(share -> share.restart(start, skipped));
     }
 
-    /** Starts ReadIndex for one read. Call only from a task of {@link #run}. */
-    void read(PendingRead read) {
-        Set<String> confirmers = core.confirmers();
-        if (confirmers == null) {
-            step(new Event.Read(reads.add(read)));
-        } else {
-            new FastReadIndex(this, core, read, confirmers.size())
-                    .start(context.confirmations(), partition, confirmers);
+    /** A repair session copied all records that the peer held in the partition. Call from a task. */
+    void onRepairCompleted(int partition, String peer, StoredIndex copied, long recoveryEpoch) {
+        if (recoveryEpoch != members.recoveryEpoch()) {
+            copied = StoredIndex.NONE;
         }
+        stateTransfer.onRepairCompleted(
+                partition,
+                peer,
+                copied,
+                () -> core.transferTarget() instanceof LogPosition target ? target.index() : 0,
+                () -> leader);
+        if (core.transferTarget() instanceof LogPosition target && stateTransfer.hasReached(target.index())) {
+            step(new Event.StateTransferred(target));
+        }
+        closeGap();
     }
 
-    @Override
-    public void mayRead(PendingRead read, long index) {
-        run(() -> reads.await(index, applier.appliedIndex(), read::ready));
+    private void closeGap() {
+        List<Integer> restored = stateTransfer.takeRestored(members);
+        for (int partition : restored) {
+            if (shareOf(partition) instanceof LogShare share) {
+                share.tasks.submit(() -> share.partition(partition).onEntriesSkipped(false));
+            }
+        }
+        if (core.isRestoring() && !stateTransfer.hasGap()) {
+            logWriter.edit(GroupState.Builder::clearGap);
+            step(new Event.Restoring(false));
+            writeState(() -> {});
+        }
+        closeIfHandedOver();
     }
 
-    @Override
-    public void fallBackToCore(PendingRead read, String silent) {
-        run(() -> {
-            step(new Event.ConfirmFailed(silent));
-            step(new Event.Read(reads.add(read)));
-        });
-    }
+    // --- handover
 
     /**
-     * Runs the task once the index is committed under any leader, unless it is abandoned first. Call only from a task
-     * of {@link #run}.
+     * <b>Must</b>: the next logs start only after this replica has stored an entry of the ring that hands the partitions over,
+     * and all entries before it. That entry follows the log's last write.
      */
-    void whenCommitted(long index, BooleanSupplier abandoned, Runnable then) {
-        reads.await(index, applier.appliedIndex(), abandoned, then);
-    }
-
-    /** Reports true when all entries now in the log are stored or truncated, or false after a timeout. */
-    void whenStored(Consumer<Boolean> then) {
-        whenStored(core.last().index(), context.clock().nanos() + STORE_WAIT_NANOS, then);
-    }
-
-    /** As {@link #whenStored(Consumer)}, but does not wait for entries that are not committed yet. */
-    void whenAppliedAreStored(Consumer<Boolean> then) {
-        whenStored(applier.appliedIndex(), context.clock().nanos() + STORE_WAIT_NANOS, then);
-    }
-
-    private void whenStored(long upTo, long until, Consumer<Boolean> then) {
-        applier.flush();
-        if (applier.storedIndex() >= Math.min(upTo, core.last().index())) {
-            then.accept(true);
-        } else if (closed || context.clock().nanos() >= until) {
-            then.accept(false);
-        } else {
-            context.loop().schedule(POLL_NANOS, () -> whenStored(upTo, until, then));
+    private void closeIfHandedOver() {
+        if (successorEpoch != 0 && !writingClosed && !shares.isEmpty() && hasStoredEntryOf(successorEpoch)) {
+            writingClosed = true;
+            logWriter.edit(state -> state.setClosed(true));
+            writeState(() -> {
+                toShares(LogShare::close);
+                shares = List.of();
+                handedOver.accept(successorEpoch);
+            });
         }
     }
 
-    /** Why this leader cannot commit the value, or a delete, now; null if it can. */
-    @Nullable LeaderRefusal writeObstacle(byte @Nullable [] value) {
-        return writeObstacle(value != null, value == null ? 0 : value.length);
-    }
-
-    /** As {@link #writeObstacle(byte[])}, for values of this total size. */
-    @Nullable LeaderRefusal writeObstacle(boolean storesValues, long bytes) {
-        acceptsValues = acceptsValues || members.canCommit(this::hasSpace);
-        if (!acceptsValues && !canCommit()) {
-            return commitRefusal();
-        }
-        if (!storesValues) {
-            return context.memory().isExhausted() ? LeaderRefusal.OVERLOADED : null;
-        }
-        if (!acceptsValues || context.space().get() != LogSpace.AVAILABLE) {
-            return LeaderRefusal.DISK_FULL;
-        }
-        return context.memory().admitsValue(bytes) ? null : LeaderRefusal.OVERLOADED;
-    }
-
-    /** Whether enough replicas have space to commit values, even if this one is not among them. */
-    boolean mayFindSpace() {
-        return acceptsValues || members.canCommit(this::hasSpace);
-    }
-
-    /** Why this leader cannot serve a read now; null if it can. Reads need one committed entry of its term. */
-    @Nullable LeaderRefusal readObstacle() {
-        return core.servesReads() || (canCommit() && !isStalled()) ? null : commitRefusal();
-    }
-
-    /** A leader that reaches too few replicas to stay in office may be replaced in a moment. */
-    private LeaderRefusal commitRefusal() {
-        return members.canConfirm(context.peers()::isUp)
-                ? LeaderRefusal.TOO_FEW_REPLICAS
-                : LeaderRefusal.NOT_THE_LEADER;
-    }
-
-    private boolean canCommit() {
-        return members.canCommit(context.peers()::isUp);
-    }
-
-    private boolean hasSpace(String member) {
-        return context.peers().isUp(member) && !context.peers().isDiskFull(member);
-    }
-
-    /** A leader that was incomplete may have records that are ahead of its log, or still under repair. */
-    boolean isRecovering() {
-        if (servesFrom > 0 && storedUpTo() >= servesFrom && !stateMachine.suspect()) {
-            servesFrom = 0;
-        }
-        return servesFrom > 0;
-    }
-
-    /** An election has failed, and too few voters are reachable for another. One behind a relay may be leading. */
-    boolean lacksVoters() {
-        return pulse.hasFailedElection() && !members.canElect(context.peers()::isUpOrRelayed);
-    }
-
-    /** Whether this replica leads, or has reached a leader's commit index since it was opened. */
-    boolean hasCaughtUp() {
-        return caughtUp || isLeader();
-    }
-
-    boolean isLeaderless() {
-        return pulse.isLeaderless();
-    }
-
-    /** Whether this replica leads but has been unable to commit for several seconds. */
-    boolean isStalled() {
-        return pulse.isStalled();
-    }
-
-    /** Transfers leadership to another replica before a shutdown. */
-    void transferLeadership() {
-        if (isLeader()) {
-            successors.next(members).ifPresent(next -> run(() -> step(new Event.TransferLeadership(next))));
-        }
-    }
-
-    /** Whether shutdown should wait: a proposal is undecided, or this replica leads although another could. */
-    boolean isBusy() {
-        return !proposals.isEmpty() || (isLeader() && successors.hasAny(members));
-    }
-
-    /** False from a data loss until a leader has restored this replica. */
-    boolean isComplete() {
-        return core.isComplete();
-    }
-
-    /**
-     * An incomplete replica cannot campaign, and only a leader can restore it. The group may be dormant on the other
-     * replicas if it never had an entry; any message starts it there and triggers an election.
-     */
-    private void wakeDormantReplicas() {
-        if (!isComplete() && leader == null) {
-            members.all().stream()
-                    .filter(member -> !member.equals(context.storeId()))
-                    .forEach(member -> sender.send(member, new Message.StaleTerm(core.term())));
-        }
-    }
-
-    /** Whether data was lost since the group was opened, in which case it must be reopened. */
-    boolean hasLostData() {
-        boolean damaged = stateMachine.damaged();
-        boolean nothingToLose = !isComplete() && core.last().index() == 0;
-        if (damaged ? openedDamaged && nothingToLose : stateMachine.suspect()) {
-            // The loss is already accounted for, or it concerns only unsynced writes.
-            generation = stateMachine.generation();
-        }
-        return evicted.isUnreadable() || stateMachine.generation() != generation || (damaged && !openedDamaged);
+    /** Whether this replica has the records of all entries up to one that was committed under this ring epoch or a later one. */
+    private boolean hasStoredEntryOf(long epoch) {
+        long stored = storedIndex();
+        Term last = entries.has(stored)
+                ? entries.get(stored).entry.term()
+                : core.start().term();
+        return core.isComplete() && !stateTransfer.hasGap() && last.epoch() >= epoch;
     }
 
     /**
@@ -682,23 +653,107 @@ final class RaftReplica implements FastReadIndex.Reader, EntryApplier.Host {
      * entries.
      */
     boolean lacksEntriesBefore(long changedEpoch) {
-        applier.flush();
-        return !isComplete() || (core.last().index() > 0 && !applier.hasStoredEntryOf(changedEpoch));
+        tasks.run(() -> toShares(LogShare::storeNow));
+        return !isComplete() || (core.last().index() > 0 && !hasStoredEntryOf(changedEpoch));
+    }
+
+    // --- the state
+
+    boolean isLeader() {
+        return context.storeId().equals(leader);
+    }
+
+    /** Whether the log only remains for the replicas that have not handed its partitions over yet. */
+    boolean isHandedOver() {
+        return shares.isEmpty();
+    }
+
+    boolean isLeaderless() {
+        return pulse.isLeaderless();
+    }
+
+    /** Whether this replica leads, but cannot serve all partitions. */
+    boolean isBlocked() {
+        return stalled || (isLeader() && stateTransfer.hasGap());
+    }
+
+    /** False from a data loss until a leader has restored this replica. */
+    boolean isComplete() {
+        return core.isComplete() && !stateTransfer.hasGapFromStart();
+    }
+
+    /** Transfers leadership to another replica before a shutdown. */
+    void transferLeadership() {
+        if (isLeader()) {
+            successors.next(members).ifPresent(next -> submit(new Event.TransferLeadership(next)));
+        }
     }
 
     /**
-     * Closes the replica because this store left the group or must reopen it. Pending proposals end with an unknown
-     * outcome.
+     * An incomplete replica cannot campaign, and only a leader can restore it. The group may be dormant on the other
+     * replicas if it never had an entry; any message starts it there and triggers an election.
      */
+    private void wakeDormantReplicas() {
+        if (!core.isComplete() && leader == null) {
+            members.all().stream()
+                    .filter(member -> !member.equals(context.storeId()))
+                    .forEach(member -> sender.send(member, new Message.StaleTerm(core.term())));
+        }
+    }
+
+    /** Whether data was lost since the group was opened, in which case it must be reopened. */
+    boolean hasLostData() {
+        boolean damaged = stateMachine.damaged();
+        boolean nothingToLose = !core.isComplete() && core.last().index() == 0;
+        if (damaged ? openedDamaged && nothingToLose : stateMachine.suspect()) {
+            // The loss is already accounted for, or it concerns only unsynced writes.
+            generation = stateMachine.generation();
+        }
+        return evicted.isUnreadable() || stateMachine.generation() != generation || (damaged && !openedDamaged);
+    }
+
+    /** Closes the replica because the log has ended on this store, or must be reopened. */
     void close() {
-        closed = true;
-        leader = null;
-        leaderListener.run();
-        context.followed().publish(partition, null);
-        context.followed().publishTerm(partition, null, false);
-        stateMachine.attach(RaftStateMachine.UnstoredEntries.NONE);
-        proposals.forget(Long.MAX_VALUE);
+        tasks.close();
+        takeQueued();
+        unpublish();
+        toShares(LogShare::close);
         evicted.close();
-        entries.restart(applier.appliedIndex());
+        entries.restart(committed);
+    }
+
+    // --- hints for the shares; thread-safe
+
+    RaftMembers members() {
+        return members;
+    }
+
+    Effect.Refused.@Nullable Cause refusal() {
+        return refusal;
+    }
+
+    /** Whether this replica leads, and has committed an entry of its term. */
+    boolean servesReads() {
+        return servesReads;
+    }
+
+    /** Whether this replica leads but has been unable to commit for several seconds. */
+    boolean isStalled() {
+        return stalled;
+    }
+
+    /** Whether this replica has just started to ask for votes. */
+    boolean isCampaigning() {
+        return campaigning && !failedElection;
+    }
+
+    /** An election has failed, and too few voters are reachable for another. One behind a relay may be leading. */
+    boolean lacksVoters() {
+        return failedElection && !members.canElect(context.peers()::isUpOrRelayed);
+    }
+
+    /** Whether this replica leads, or has reached a leader's commit index since it was opened. */
+    boolean hasCaughtUp() {
+        return current;
     }
 }

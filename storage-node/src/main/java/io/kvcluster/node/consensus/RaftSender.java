@@ -3,6 +3,7 @@ package io.kvcluster.node.consensus;
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.peer.PeerMessageBuilders;
 import io.kvcluster.raft.Message;
+import io.kvcluster.ring.LogName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,23 +13,23 @@ import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one replica's Raft messages, reading evicted entries back when needed. Confined to the partition's loop. */
+/** Sends one replica's Raft messages, reading evicted entries back when needed. Confined to the log's loop. */
 final class RaftSender {
     /** How long a message may wait at the receiver for the ring under which it was sent. */
     static final int MESSAGE_MILLIS = 10_000;
 
     private final RaftContext context;
-    private final int partition;
-    private final RaftEntryCache entries;
+    private final LogName log;
+    private final RetainedEntries entries;
     private final EvictedEntries evicted;
     private final Map<String, DelayedAppends> delayed = new HashMap<>();
     /** Followers for which an append waits until its entries are read from the log. */
     private final Map<String, Queue<Message.Append>> loading = new HashMap<>();
 
-    RaftSender(RaftContext context, int partition, RaftEntryCache entries, EvictedEntries evicted) {
+    RaftSender(RaftContext context, LogName log, RetainedEntries entries, EvictedEntries evicted) {
         this.context = context;
         this.evicted = evicted;
-        this.partition = partition;
+        this.log = log;
         this.entries = entries;
     }
 
@@ -80,7 +81,7 @@ final class RaftSender {
     private void load(String to, Message.Append append) {
         evicted.read(append.previous().index() + 1, append.entries(), loaded -> {
             if (!loaded.isEmpty()) {
-                sendEntries(to, append, loaded.stream().map(RaftEntry::bytes).toList());
+                sendEntries(to, append, loaded);
             }
             Message.Append next = Objects.requireNonNull(loading.get(to)).poll();
             if (next == null) {
@@ -112,7 +113,8 @@ final class RaftSender {
                         to,
                         PeerMessageBuilders.next()
                                 .setEpoch(ring)
-                                .setPartition(partition)
+                                .setPartition(log.head())
+                                .setSharedLog(log.shared())
                                 .setDeadlineMillis(MESSAGE_MILLIS)
                                 .setGroupMessage(message));
     }

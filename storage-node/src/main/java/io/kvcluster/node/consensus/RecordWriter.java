@@ -6,25 +6,29 @@ import io.kvcluster.node.replica.WriteListener;
 import io.kvcluster.node.seams.Loop;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of committed entries to the partition's replica, retrying until they are durable. Reads use the
+ * Writes the records of committed entries to the partitions' replicas, retrying until they are durable. Reads use the
  * entry until then, so writes are batched, and only the latest record of a frequently written key is stored.
  */
 final class RecordWriter {
     private static final long RETRY_NANOS = 50_000_000;
     private static final long BATCH_DELAY_NANOS = 1_000_000_000;
     /**
-     * Pending bytes that trigger a batch. The limit is small so that entries rarely survive a young garbage collection.
+     * Pending bytes per partition of the log that trigger a batch. The limit is small so that entries rarely survive a young garbage collection.
      */
     private static final int BATCH_BYTES = 16 << 10;
 
+    private static final int MAX_BATCH_BYTES = 256 << 10;
+
     private final Loop loop;
     private final RaftEntryCache entries;
-    private final RaftStateMachine stateMachine;
+    private final IntFunction<RaftStateMachine> stateMachines;
+    private final int batchBytes;
     private final Consumer<Runnable> executor;
-    private final BiConsumer<RaftEntry, @Nullable LoggedRecord> stored;
+    private final BiConsumer<EntryPart, @Nullable LoggedRecord> stored;
 
     /** The last index of the latest batch. */
     private long lastStarted;
@@ -41,12 +45,14 @@ final class RecordWriter {
     RecordWriter(
             Loop loop,
             RaftEntryCache entries,
-            RaftStateMachine stateMachine,
+            IntFunction<RaftStateMachine> stateMachines,
+            int partitions,
             Consumer<Runnable> executor,
-            BiConsumer<RaftEntry, @Nullable LoggedRecord> stored) {
+            BiConsumer<EntryPart, @Nullable LoggedRecord> stored) {
         this.loop = loop;
         this.entries = entries;
-        this.stateMachine = stateMachine;
+        this.stateMachines = stateMachines;
+        this.batchBytes = Math.min(partitions * BATCH_BYTES, MAX_BATCH_BYTES);
         this.executor = executor;
         this.stored = stored;
     }
@@ -63,7 +69,7 @@ final class RecordWriter {
         while (committed < upTo) {
             bytes += entries.get(++committed).entry.bytes();
         }
-        if (bytes >= BATCH_BYTES) {
+        if (bytes >= batchBytes) {
             writeNow();
         } else if (lastStarted < committed && !timerSet) {
             timerSet = true;
@@ -88,12 +94,15 @@ final class RecordWriter {
         long upTo = committed;
         bytes = 0;
         while (lastStarted < upTo) {
-            RaftEntry entry = entries.get(++lastStarted);
+            if (!entries.has(++lastStarted)) {
+                continue; // It was stored and dropped since its commit.
+            }
+            EntryPart entry = entries.get(lastStarted);
             if (entry.records.isEmpty() || entry.isStored()) { // the latter before the last restart
                 executor.accept(() -> stored.accept(entry, null));
             }
             for (LoggedRecord record : entry.records) {
-                if (entries.newest(record.key, upTo) == record) {
+                if (entries.newest(record.partition, record.key, upTo) == record) {
                     write(record); // also marks the key's older records as stored
                 }
             }
@@ -105,7 +114,7 @@ final class RecordWriter {
             executor.accept(() -> stored.accept(logged.entry, logged));
             return;
         }
-        stateMachine.store(logged.key, logged.record, logged.encoded(), new WriteListener() {
+        stateMachines.apply(logged.partition).store(logged.key, logged.record, logged.encoded(), new WriteListener() {
             @Override
             public void durable() {
                 executor.accept(() -> stored.accept(logged.entry, logged));

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Advances {@link PersistedGroup#released()}: the index up to which every entry that releases a key is stored. Releases that
- * are stored while one write of the marker is in flight share the next write. Confined to the partition's loop.
+ * Advances {@link PersistedGroup#released}: the index up to which every entry that releases a key is stored. Releases that
+ * are stored while one write of the marker is in flight share the next write. Confined to the share's loop.
  */
 final class ReleaseMarker {
     /** Makes the marker durable. */
@@ -17,9 +17,9 @@ final class ReleaseMarker {
 
     private final RaftEntryCache entries;
     private final Writer writer;
-    private final Consumer<RaftEntry> marked;
+    private final Consumer<EntryPart> marked;
     /** Releases whose records are stored, by index. */
-    private final TreeMap<Long, RaftEntry> waiting = new TreeMap<>();
+    private final TreeMap<Long, EntryPart> waiting = new TreeMap<>();
 
     private long released;
     /** No release up to this index is still waiting to be stored. */
@@ -28,7 +28,7 @@ final class ReleaseMarker {
     private boolean writing;
 
     /** @param marked receives each release once the durable marker covers it */
-    ReleaseMarker(RaftEntryCache entries, long released, Writer writer, Consumer<RaftEntry> marked) {
+    ReleaseMarker(RaftEntryCache entries, long released, Writer writer, Consumer<EntryPart> marked) {
         this.entries = entries;
         this.released = released;
         this.checked = released;
@@ -37,7 +37,7 @@ final class ReleaseMarker {
     }
 
     /** The record of a release is durable. */
-    void stored(RaftEntry entry, long applied) {
+    void stored(EntryPart entry, long applied) {
         if (entry.index <= released) {
             marked.accept(entry);
         } else {
@@ -65,8 +65,8 @@ final class ReleaseMarker {
 
     private void written(long upTo) {
         released = Math.max(released, upTo);
-        Map<Long, RaftEntry> covered = waiting.headMap(upTo, true);
-        List<RaftEntry> done = List.copyOf(covered.values());
+        Map<Long, EntryPart> covered = waiting.headMap(upTo, true);
+        List<EntryPart> done = List.copyOf(covered.values());
         covered.clear();
         writing = false;
         done.forEach(marked);

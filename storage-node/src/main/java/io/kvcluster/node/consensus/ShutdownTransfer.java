@@ -4,8 +4,7 @@ import io.kvcluster.node.seams.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 
 /** Transfers the leaderships of one core loop during a graceful shutdown. Confined to that loop. */
 final class ShutdownTransfer {
@@ -15,7 +14,8 @@ final class ShutdownTransfer {
     private static final int RETRY_TICKS = 5;
 
     private final Clock clock;
-    private final Supplier<Stream<RaftReplica>> groups;
+    private final Runnable transfer;
+    private final BooleanSupplier isBusy;
 
     private final List<Runnable> waiting = new ArrayList<>();
 
@@ -24,9 +24,10 @@ final class ShutdownTransfer {
     private long attemptTick;
     private boolean requestSinceLastTick;
 
-    ShutdownTransfer(Clock clock, Supplier<Stream<RaftReplica>> groups) {
+    ShutdownTransfer(Clock clock, Runnable transfer, BooleanSupplier isBusy) {
         this.clock = clock;
-        this.groups = groups;
+        this.transfer = transfer;
+        this.isBusy = isBusy;
     }
 
     /** @param whenDone runs when all transferable leaderships are transferred and all proposals are decided */
@@ -40,7 +41,7 @@ final class ShutdownTransfer {
 
     private void attempt() {
         attemptTick = lastTick;
-        groups.get().forEach(RaftReplica::transferLeadership);
+        transfer.run();
     }
 
     /** A client operation was routed to this node, so some coordinator still considers it the leader. */
@@ -53,7 +54,7 @@ final class ShutdownTransfer {
         if (waiting.isEmpty()) {
             return;
         }
-        boolean busy = requestSinceLastTick || groups.get().anyMatch(RaftReplica::isBusy);
+        boolean busy = requestSinceLastTick || isBusy.getAsBoolean();
         requestSinceLastTick = false;
         if (!busy || clock.nanos() >= deadlineNanos) {
             List<Runnable> done = List.copyOf(waiting);

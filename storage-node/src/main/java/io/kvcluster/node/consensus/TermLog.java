@@ -17,7 +17,6 @@ import io.kvcluster.raft.Term;
 import io.kvcluster.ring.Ring;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 /** A leader's log and records during one term, as transactions use them. Confined to the partition's loop. */
 public final class TermLog {
     private final RaftContext context;
-    private final RaftReplica replica;
+    private final PartitionLog replica;
     private final LeaderExecutor executor;
     private final int partition;
     private final Supplier<Ring> rings;
     private final Term term;
     private boolean open = true;
 
-    TermLog(RaftContext context, RaftReplica replica, LeaderExecutor executor, int partition, Supplier<Ring> rings) {
+    TermLog(RaftContext context, PartitionLog replica, LeaderExecutor executor, int partition, Supplier<Ring> rings) {
         this.context = context;
         this.replica = replica;
         this.executor = executor;
@@ -90,45 +89,92 @@ public final class TermLog {
         replica.run(task);
     }
 
-    // --- the state of the group; see the methods of RaftReplica with these names
+    // --- the state of the group; see the methods of PartitionLog and WriteAdmission with these names
 
     public boolean isRecovering() {
         return replica.isRecovering();
     }
 
     public boolean isStalled() {
-        return replica.isStalled();
+        return replica.share.log.isStalled();
     }
 
     public boolean mayFindSpace() {
-        return replica.mayFindSpace();
+        return replica.share.admission.mayFindSpace();
     }
 
     public @Nullable LeaderRefusal readObstacle() {
-        return replica.readObstacle();
+        return replica.share.admission.readObstacle();
     }
 
     public @Nullable LeaderRefusal writeObstacle(boolean storesValues, long bytes) {
-        return replica.writeObstacle(storesValues, bytes);
+        return replica.share.admission.writeObstacle(storesValues, bytes);
     }
 
-    public long lastIndex() {
-        return replica.lastIndex();
+    /** Runs the task once the entries of earlier terms are committed. */
+    public void whenInheritedAreCommitted(Runnable then) {
+        replica.share.whenCommitted(replica.share.entries.last(), () -> false, then);
     }
 
-    public void whenCommitted(long index, BooleanSupplier abandoned, Runnable then) {
-        replica.whenCommitted(index, abandoned, then);
-    }
-
+    /** Reports true when the partition's records in the log are stored, or false after a timeout. */
     public void whenStored(Consumer<Boolean> then) {
-        replica.whenStored(then);
+        replica.share.whenStored(replica.lastUnstoredIndex(), then);
+    }
+
+    // --- the other partitions of the log
+
+    /** Whether an entry of this log can write the partition. */
+    public boolean orders(int other) {
+        return replica.share.layout.shareOf(other) >= 0;
+    }
+
+    /** For a partition that this log {@link #orders}. */
+    public boolean sharesLoopWith(int other) {
+        return replica.share.layout.shareOf(other) == replica.share.layout.shareOf(partition);
+    }
+
+    /** Runs the task in a task of another partition of this log, on that partition's loop, unless the log has closed. */
+    public void runIn(int other, Runnable task) {
+        if (replica.share.log.shareOf(other) instanceof LogShare share) {
+            share.tasks.submit(task);
+        }
+    }
+
+    /** As {@link RaftGroups#inTerm}, on the loop of another partition of this log. <b>Must</b>: its term is the same as this one. */
+    public void inSameTerm(int other, Requester requester, Consumer<KeyGate> task) {
+        if (replica.share.log.shareOf(other) instanceof LogShare share) {
+            share.tasks.submit(() -> share.partition(other).operations.tryInTerm(requester, gate -> {
+                if (!requester.refuseIf(share.term().equals(term) ? null : LeaderRefusal.NOT_THE_LEADER)) {
+                    task.accept(gate);
+                }
+            }));
+        }
+    }
+
+    /**
+     * Announces that another loop may propose a write with any version above the returned timestamp. Until {@link #unhold}, no
+     * closed time and no promise to repair passes it.
+     */
+    public long hold() {
+        long now = replica.stateMachine().now();
+        replica.hold(now);
+        return now;
+    }
+
+    public void unhold(long hlc) {
+        replica.unhold(hlc);
     }
 
     // --- reads
 
     /** Runs the task once a quorum has confirmed this leader, or else refuses the requester. */
     public void afterReadIndex(Requester requester, Runnable then) {
-        executor.afterReadIndex(requester, then);
+        executor.afterReadIndex(requester, false, then);
+    }
+
+    /** As {@link #afterReadIndex}, but also waits until all entries that have been proposed are committed in this term. */
+    public void afterWholeLog(Requester requester, Runnable then) {
+        executor.afterReadIndex(requester, true, then);
     }
 
     /** Returns the latest metadata of a key that the group owns, or null after refusing the requester or scheduling its retry. */
@@ -192,26 +238,39 @@ public final class TermLog {
 
     /** Proposes the records as one entry. Returns null, or the reason for a refusal. The other parameters are those of {@code GroupEntry}. */
     public @Nullable LeaderRefusal propose(Map<Key, KeyRecord> records, long clock, boolean urgent, Proposal proposal) {
+        return propose(records, clock, urgent, Map.of(), proposal);
+    }
+
+    /** @param whenKnown see {@link LogShare#propose} */
+    public @Nullable LeaderRefusal propose(
+            Map<Key, KeyRecord> records,
+            long clock,
+            boolean urgent,
+            Map<Integer, Runnable> whenKnown,
+            Proposal proposal) {
         Map.Entry<Key, KeyRecord> first = records.entrySet().iterator().next();
         // Such an entry does not start transactions in the cluster, which would give backups more work.
         boolean plain = records.size() == 1 && !InternalKeys.includes(first.getKey());
-        Effect.Refused.Cause why = replica.propose(
+        Effect.Refused.Cause why = replica.share.propose(
                 plain
                         ? RaftEntry.of(term, first.getKey(), first.getValue())
                         : RaftEntry.ofTransaction(term, records, clock, urgent),
+                whenKnown,
                 proposal);
         return why == null ? null : LeaderExecutor.toRefusal(why);
     }
 
     public boolean acceptsMarkers() {
-        return context.space().get() != LogSpace.EXHAUSTED
-                && !replica.isStalled()
-                && replica.writeObstacle(null) == null;
+        return context.space().get() != LogSpace.EXHAUSTED && !isStalled() && replica.writeObstacle(null) == null;
     }
 
-    /** Proposes the promise that no later entry has a version up to this timestamp. */
-    public void proposeMarker(long closed) {
+    /** Proposes the promise that no later entry has a version up to this timestamp in this partition, or up to a {@link #hold}. */
+    public void proposeMarker(long upTo) {
+        long closed = Math.min(upTo, replica.oldestHold());
         replica.stateMachine().advanceClockPast(closed);
-        replica.propose(RaftEntry.marker(term, closed), new Proposal() {});
+        replica.share.propose(
+                RaftEntry.marker(term, closed, replica.share.layout.name.shared() ? partition : 0),
+                Map.of(),
+                new Proposal() {});
     }
 }

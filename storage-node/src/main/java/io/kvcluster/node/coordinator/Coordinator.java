@@ -4,6 +4,7 @@ import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.CommandHandler;
 import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.KeyLister;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
@@ -149,6 +150,13 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
     }
 
     @Override
+    public int replicaSetOf(Key key) {
+        return rings.get() instanceof Ring ring && ring.level().hasSharedLogs()
+                ? ring.replicaSet(ring.partitionOf(key.bytes()))
+                : -1;
+    }
+
+    @Override
     public Outcome.@Nullable NotApplied writeRestriction(byte[] key) {
         return rings.get() instanceof Ring ring ? WriteRestrictions.checkPut(ring, key, link) : null;
     }
@@ -174,7 +182,8 @@ public final class Coordinator implements CommandHandler, KeyLister, ClusterStat
                             "transactions and idempotency keys require spec.conflictResolution LastWriterWins, but this cluster keeps siblings"));
         } else if (txn.isRead()
                 && !txn.request().forwarded()
-                && !txn.transaction().hasScripts()) {
+                && !txn.transaction().hasScripts()
+                && txn.transaction().keys().size() <= Limits.TXN_KEYS) {
             MemoryLease memory = node.memory().account(MemoryUse.RESPONSES).newLease();
             new ReadOnlyTransaction(this, loopOf(txn), txn, memory, done).startPass();
         } else if (txn.request().forwarded() || txn.transaction().idempotency() == null) {

@@ -133,11 +133,21 @@ public final class RedisProgram implements Program {
         for (Invocation command : commands) {
             bytes += command.bytes();
         }
-        if (keys > Limits.TXN_KEYS) {
-            return keys + " keys, more than the limit of " + Limits.TXN_KEYS;
+        // A larger read of one command needs no transaction, and takes no locks without one.
+        boolean large = !hasScripts && (commands.size() > 1 || writes());
+        int maxKeys = large ? Limits.REDIS_TXN_KEYS : Limits.TXN_KEYS;
+        int maxCommands = large ? Limits.REDIS_TXN_KEYS : Limits.TXN_ITEMS;
+        if (keys > maxKeys) {
+            return keys + " keys, more than the limit of " + maxKeys;
         }
-        if (commands.size() > Limits.TXN_ITEMS) {
-            return commands.size() + " commands, more than the limit of " + Limits.TXN_ITEMS;
+        long keyBytes = keys > Limits.TXN_KEYS
+                ? uses.keySet().stream().mapToLong(key -> key.bytes().length).sum()
+                : 0;
+        if (keyBytes > Limits.REDIS_TXN_KEY_BYTES) {
+            return keyBytes + " bytes of keys, more than the limit of " + Limits.REDIS_TXN_KEY_BYTES;
+        }
+        if (commands.size() > maxCommands) {
+            return commands.size() + " commands, more than the limit of " + maxCommands;
         }
         return bytes > ARGUMENT_BYTES
                 ? bytes + " bytes of arguments, more than the limit of " + Limits.TXN_BYTES

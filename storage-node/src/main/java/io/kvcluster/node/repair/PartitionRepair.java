@@ -337,7 +337,7 @@ final class PartitionRepair {
             schedule.onCompleted(pair);
         }
         if (!result.peerSuspect()) {
-            setup.raftProgress().onStateTransferred(partition(), result.peerAppliedIndex());
+            setup.raftProgress().onStateTransferred(partition(), pair.storeId, result.peerStored());
         }
         tryClearSuspect();
         watermark.inherit(result.peerSuspect() ? 0 : result.repairedUpTo());

@@ -10,6 +10,7 @@ import io.kvcluster.node.replica.MerkleTree;
 import io.kvcluster.node.replica.RepairableReplica;
 import io.kvcluster.node.replica.RepairableReplica.Entry;
 import io.kvcluster.node.replica.RepairableReplica.Listing;
+import io.kvcluster.node.replica.StoredIndex;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.peer.BucketAnswer;
 import io.kvcluster.proto.peer.BucketRequest;
@@ -143,12 +144,15 @@ final class RepairRequestHandler {
     }
 
     private ExchangeAnswer.Builder statusResponse(PartitionRepair partition) {
+        StoredIndex stored = setup.raftProgress().storedIndex(partition.partition());
         return ExchangeAnswer.newBuilder()
                 .setStatus(PeerStatus.OK)
                 .setSuspect(partition.replica().suspect())
                 .setCoveredWithAll(partition.watermark().contributedCoverage())
                 .setRepairedUpTo(partition.replica().repairedUpTo())
-                .setApplied(setup.raftProgress().appliedIndex(partition.partition()))
+                .setApplied(stored.index())
+                .setLogEpoch(stored.logEpoch())
+                .setRestoring(stored.restoring())
                 .setLife(partition.replica().generation())
                 .setPauseMillis(partition.replica().pauseMillis());
     }

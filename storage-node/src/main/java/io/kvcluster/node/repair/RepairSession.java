@@ -8,6 +8,7 @@ import io.kvcluster.node.peer.PeerFailure;
 import io.kvcluster.node.replica.RepairableReplica;
 import io.kvcluster.node.replica.RepairableReplica.Entry;
 import io.kvcluster.node.replica.RepairableReplica.Listing;
+import io.kvcluster.node.replica.StoredIndex;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.proto.peer.BucketAnswer;
 import io.kvcluster.proto.peer.BucketRequest;
@@ -45,7 +46,7 @@ final class RepairSession {
          *     to drain when it started
          * @param importFloor the floor that was received from a linked cluster when the session started
          * @param repairedUpTo the peer's watermark at the start
-         * @param peerAppliedIndex the peer's applied Raft index at the start
+         * @param peerStored the peer's position in the Raft log at the start
          * @param peerLacksEntries whether the peer may not have applied the Raft entries from before the partition's
          *     move
          */
@@ -56,7 +57,7 @@ final class RepairSession {
                 long repairedUpTo,
                 boolean peerSuspect,
                 int keys,
-                long peerAppliedIndex,
+                StoredIndex peerStored,
                 boolean peerLacksEntries)
                 implements Result {}
 
@@ -395,7 +396,7 @@ final class RepairSession {
                 peerState.getRepairedUpTo(),
                 peerSuspect,
                 repairs.repaired(),
-                peerState.getApplied(),
+                new StoredIndex(peerState.getLogEpoch(), peerState.getApplied(), peerState.getRestoring()),
                 peerState.getLacksEntries()));
     }
 

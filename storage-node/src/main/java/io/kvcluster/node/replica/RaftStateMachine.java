@@ -79,6 +79,11 @@ public final class RaftStateMachine {
 
         /** Visits the record of every entry that is not applied yet. */
         void forEachUnapplied(BiConsumer<Key, RecordMeta> record);
+
+        /** An entry that is not known yet can have any version above this timestamp. {@link Long#MAX_VALUE} for none. */
+        default long oldestHold() {
+            return Long.MAX_VALUE;
+        }
     }
 
     /**
@@ -268,10 +273,10 @@ public final class RaftStateMachine {
      * The lowest timestamp up to {@code wanted} that exists only in the Raft log. No promise may cover it, because
      * repair compares stored records. A record that was promoted unchanged is already stored.
      *
-     * <p><b>Must</b>: a stored lock counts too. The writes of its transaction come later, with a version just above it.
+     * <p><b>Must</b>: a lock counts too. The writes of its transaction come later, with a version just above it.
      */
     long oldestUnstoredHlc(long wanted) {
-        long[] oldest = {oldestOccupiedSlot()};
+        long[] oldest = {Math.min(oldestOccupiedSlot(), unstored.oldestHold())};
         unstored.forEach((key, record) -> {
             long hlc = record.greatestHlc();
             if (hlc <= wanted && hlc < oldest[0] && !record.siblings().isEmpty()) {

@@ -9,9 +9,10 @@ public final class ClientRing {
 
     /**
      * Released clients reject a ring with a field that they do not know, and verify its hash. Routing needs neither the
-     * recovery record nor the link with its loading and read-only states, so they are omitted unless requested. Then the hash covers the remaining fields.
+     * recovery record nor the link with its loading and read-only states, so they are omitted unless requested,
+     * as are the Raft logs. Then the hash covers the remaining fields.
      */
-    public static RingTable of(RingTable ring, boolean includeRecovery, boolean includeLink) {
+    public static RingTable of(RingTable ring, boolean includeRecovery, boolean includeLink, boolean includeLogs) {
         RingTable.Builder known = ring.toBuilder().clearSiblingCheck().clearProtocol();
         if (!includeLink) {
             known.clearLoading().clearLink().clearReadOnly();
@@ -22,6 +23,10 @@ public final class ClientRing {
                     .clearDrainRequest()
                     .clearDrainingFor()
                     .clearDrained();
+        }
+        if (!includeLogs) {
+            known.getPartitionsBuilderList()
+                    .forEach(partition -> partition.clearLog().clearPreviousLog());
         }
         if (!includeRecovery) {
             known.clearRecovery();

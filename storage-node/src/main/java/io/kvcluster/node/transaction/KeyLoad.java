@@ -118,6 +118,11 @@ final class KeyLoad {
         return Objects.requireNonNull(metas.get(key));
     }
 
+    /** It does not change once the values are read. */
+    Map<Key, RecordMeta> metas() {
+        return metas;
+    }
+
     /** The highest timestamp of any key. */
     long greatestHlc() {
         long greatest = 0;

@@ -66,16 +66,7 @@ abstract class KeyedStep implements LeaderTerm.Work, Requester {
     /** Responds once leadership is confirmed, and the entries that the step has read are committed in this term. */
     final void confirm(TxnStepResult.Builder result) {
         if (end()) {
-            long index = term.log.lastIndex();
-            term.log.afterReadIndex(
-                    request,
-                    () -> term.log.whenCommitted(index, request::isAbandoned, () -> {
-                        if (term.log.isOpen()) {
-                            request.respond(result);
-                        } else {
-                            request.refused(LeaderRefusal.NOT_THE_LEADER);
-                        }
-                    }));
+            term.log.afterWholeLog(request, () -> request.respond(result));
         }
     }
 

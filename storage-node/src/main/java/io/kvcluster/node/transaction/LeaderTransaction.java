@@ -9,7 +9,6 @@ import io.kvcluster.node.consensus.Proposal;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.coordinator.GroupLeaders.TxnCallback;
-import io.kvcluster.node.peer.PeerValueDecoder;
 import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Dot;
@@ -38,12 +37,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to run a transaction, on the leader of its home partition (ADR 46 and 47). It holds all keys, evaluates
- * the transaction against the whole log, and proposes one entry, whose commit is the commit point. The next transaction
- * on the home's keys need not wait for that commit. Confined to the partition's loop.
+ * the transaction against the whole log, and proposes one entry, whose commit is the commit point. That entry writes all
+ * keys of the home's log, and the next transaction on them need not wait for its commit. Only the partitions of other logs
+ * take part in two-phase commit. Confined to the partition's loop.
  *
  * <p><b>Must</b>: while an attempt holds keys, it waits only for keys in higher partitions. Attempts could otherwise
  * wait for each other.
@@ -53,10 +54,10 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     private static final int PARALLEL_VALUE_BYTES = 32 << 10;
 
     /**
-     * With this many partitions, an attempt reserves all keys in memory before it locks any. A conflict then wastes no
+     * With this many partitions in other logs, an attempt reserves all keys in memory before it locks any. A conflict then wastes no
      * entries, and an ordered attempt need not wait for a commit in each partition.
      */
-    private static final int MIN_PARTITIONS_TO_RESERVE = 4;
+    private static final int MIN_PARTITIONS_TO_RESERVE = 3;
 
     private enum Phase {
         /** The other partitions are asked to reserve their keys, and not yet to lock them. */
@@ -76,12 +77,23 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     private final @Nullable Receipt receipt;
 
-    /** Null if the home is the only partition. */
+    /** The number of partitions in other logs. */
+    private final int remotePartitions;
+
+    /** Null if there are none. */
     private final @Nullable TxnAttempt attempt;
 
     private final KeyLoad home;
     private final Loop.Timer timeout;
+    /** The partitions of other logs that were asked for their keys. */
     private final Set<Integer> asked = new TreeSet<>();
+
+    /** By partition: the locks in the other partitions of the home's log. */
+    private final Map<Integer, LocalLock> localLocks = new LinkedHashMap<>();
+
+    /** By partition of the home's log: the metadata of its keys. */
+    private final Map<Integer, Map<Key, RecordMeta>> metas = new LinkedHashMap<>();
+
     private final Map<Key, TxnKeyState> states = new LinkedHashMap<>();
     private KeyLocks.@Nullable Ticket homeTicket;
     private KeyLocks.@Nullable Ticket receiptTicket;
@@ -91,7 +103,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     private Phase phase = Phase.LOCKING;
 
-    /** The partitions that have granted the requests of this phase. The home's lock counts in both. */
+    /** The partitions that have granted the requests of this phase. The locks in the home's log count in both. */
     private int granted;
 
     /** No attempt of this request was applied, and none can be while this one holds the receipt. */
@@ -119,7 +131,12 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                         .put(key, needsValue));
         Transaction.Idempotency request = txn.idempotency();
         this.receipt = request == null ? null : new Receipt(term, txn, request);
-        this.attempt = keys.size() == 1 ? null : term.decisions.begin();
+        int remote = 0;
+        for (int partition : keys.keySet()) {
+            remote += term.log.orders(partition) ? 0 : 1;
+        }
+        this.remotePartitions = remote;
+        this.attempt = remote == 0 ? null : term.decisions.begin();
         this.home = new KeyLoad(term, this, keysOf(term.partition));
         this.timeout = term.beforeDeadline(callback, this::onTimeout);
         term.begin(this);
@@ -132,7 +149,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             return;
         }
         LeaderTransaction first = new LeaderTransaction(term, txn, callback);
-        first.phase = first.keys.size() >= MIN_PARTITIONS_TO_RESERVE ? Phase.RESERVING : Phase.LOCKING;
+        first.phase = first.remotePartitions >= MIN_PARTITIONS_TO_RESERVE ? Phase.RESERVING : Phase.LOCKING;
         first.lockHome();
     }
 
@@ -211,6 +228,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     }
 
     private void onHomeLoaded() {
+        metas.put(term.partition, home.metas());
         if (!ordered) {
             requestAllLocks();
         }
@@ -218,7 +236,11 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     }
 
     private void requestAllLocks() {
-        keys.keySet().stream().filter(partition -> partition != term.partition).forEach(this::requestLock);
+        for (int partition : keys.keySet()) {
+            if (!metas.containsKey(partition)) {
+                lock(partition);
+            }
+        }
     }
 
     /** An attempt that fails after its reservations is followed by one without, which waits for each lock. */
@@ -234,9 +256,51 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     private void lock(int partition) {
         if (partition == term.partition) {
             lockHome();
+        } else if (term.log.orders(partition)) {
+            lockLocally(partition);
         } else {
             requestLock(partition);
         }
+    }
+
+    private void lockLocally(int partition) {
+        Consumer<Runnable> atHome = task -> term.log.runIn(term.partition, () -> {
+            if (phase != Phase.ENDED) {
+                task.run();
+            }
+        });
+        LocalLock.Listener listener = new LocalLock.Listener() {
+            @Override
+            public void locked(Map<Key, RecordMeta> found, List<TxnKeyState> read, long timestamp) {
+                atHome.accept(() -> {
+                    metas.put(partition, found);
+                    onLocked(partition, timestamp, read);
+                });
+            }
+
+            @Override
+            public void contended() {
+                atHome.accept(LeaderTransaction.this::restartInOrder);
+            }
+
+            @Override
+            public void refused(LeaderRefusal why) {
+                atHome.accept(() -> LeaderTransaction.this.refused(why));
+            }
+        };
+        LocalLock lock = new LocalLock(
+                keysOf(partition),
+                ordered,
+                maxValueBytes(),
+                callback.deadlineNanos(),
+                !term.log.sharesLoopWith(partition),
+                listener);
+        localLocks.put(partition, lock);
+        term.log.inSameTerm(partition, lock, gate -> lock.start((LeaderTerm) gate));
+    }
+
+    private int maxValueBytes() {
+        return ordered ? remainingBytes() : PARALLEL_VALUE_BYTES;
     }
 
     private int remainingBytes() {
@@ -248,7 +312,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         TxnLock.Builder lock = TxnLock.newBuilder()
                 .setWait(ordered)
                 .setReserve(phase == Phase.RESERVING)
-                .setMaxValueBytes(ordered ? remainingBytes() : PARALLEL_VALUE_BYTES)
+                .setMaxValueBytes(maxValueBytes())
                 .setWrites(txn.writes())
                 .setStoresValues(!txn.onlyDeletes())
                 .setPutBytes(txn.putBytes(wanted.keySet()));
@@ -305,7 +369,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             }
         } else if (phase == Phase.RESERVING) {
             phase = Phase.LOCKING;
-            granted = 1;
+            granted = metas.size();
             ordered = false;
             requestAllLocks();
         } else {
@@ -394,10 +458,12 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             return;
         }
         Map<Key, KeyRecord> records = new LinkedHashMap<>();
-        for (TxnWrite write : writesOf(term.partition, effects)) {
-            Key key = Key.of(PeerValueDecoder.bytes(write.getKey()));
-            records.put(key, LeaderTerm.record(home.meta(key), dot, write));
-        }
+        metas.values()
+                .forEach(ofPartition -> ofPartition.forEach((key, meta) -> {
+                    if (effects.writes().get(key) instanceof TxnWrite write) {
+                        records.put(key, LeaderTerm.record(meta, dot, write));
+                    }
+                }));
         if (receipt != null) {
             records.put(receipt.key, receipt.record(effects.toReceipt(), dot));
         }
@@ -406,9 +472,12 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             records.put(term.slots.key(slot), Slots.record(slotMeta, dot, decision));
         }
         callback.proposed();
-        if (refuseIf(term.log.propose(records, 0, !storesValues, new Commit(effects, slot, decision)))) {
+        Map<Integer, Runnable> unlock = new LinkedHashMap<>();
+        localLocks.forEach((partition, lock) -> unlock.put(partition, () -> lock.onProposed(dot.hlc())));
+        if (refuseIf(term.log.propose(records, 0, !storesValues, unlock, new Commit(effects, slot, decision)))) {
             return;
         }
+        localLocks.clear();
         if (decision != null) {
             term.slots.take(slot);
         }
@@ -478,15 +547,12 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
      * committed in the same term. Otherwise it could reveal a stale state, or one that never takes effect.
      */
     private void confirm(Runnable respond) {
-        long index = term.log.lastIndex();
+        term.log.afterWholeLog(this, () -> {
+            if (abort()) {
+                respond.run();
+            }
+        });
         releaseHome(true);
-        term.log.afterReadIndex(
-                this,
-                () -> term.log.whenCommitted(index, this::isAbandoned, () -> {
-                    if (abort()) {
-                        respond.run();
-                    }
-                }));
     }
 
     private boolean tryHold(TxnEffects effects) {
@@ -507,7 +573,10 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         charge(-chargedBytes);
     }
 
+    /** Releases the keys of the home's log. */
     private void releaseHome(boolean withReceipt) {
+        localLocks.forEach((partition, lock) -> term.log.runIn(partition, lock::release));
+        localLocks.clear();
         if (homeTicket != null) {
             homeTicket.release();
         }

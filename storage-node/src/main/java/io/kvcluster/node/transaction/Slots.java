@@ -71,7 +71,7 @@ final class Slots {
                 load = started;
                 term.begin(started);
                 // Must: no lock, decision or finish of an earlier leader is acted on before it is committed.
-                term.log.whenCommitted(term.log.lastIndex(), () -> false, () -> term.log.run(started::readNext));
+                term.log.whenInheritedAreCommitted(() -> term.log.run(started::readNext));
             }
         }
         return loaded;

@@ -5,7 +5,8 @@
  * holds what one leader knows during one term.
  * <li>{@link io.kvcluster.node.transaction.LeaderTransaction} runs a transaction in its home partition, and
  * {@link io.kvcluster.node.transaction.Decisions} delivers the outcome to the others.
- * <li>{@link io.kvcluster.node.transaction.Participant} locks and writes keys for a transaction of another home.
+ * <li>{@link io.kvcluster.node.transaction.Participant} locks and writes keys for a home in another log, and
+ * {@link io.kvcluster.node.transaction.LocalLock} holds them for a home in the same log.
  * {@link io.kvcluster.node.transaction.Slots} stores locks and decisions as records.
  * <li>{@link io.kvcluster.node.transaction.Claim} binds an idempotency key to one request, and
  * {@link io.kvcluster.node.transaction.Receipt} stores that request's result.

@@ -45,8 +45,9 @@ final class ScratchCluster {
         if (!(first instanceof RingChange.Created created)) {
             throw new IllegalStateException("failed to create the ring: " + first);
         }
-        nodes.forEach(node -> node.join(created.ring().table(), addresses));
-        return created.ring();
+        Ring ring = RingChange.withSharedLogs(created.ring());
+        nodes.forEach(node -> node.join(ring.table(), addresses));
+        return ring;
     }
 
     private static String address(ScratchNode node) {

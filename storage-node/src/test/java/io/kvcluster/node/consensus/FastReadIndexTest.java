@@ -33,21 +33,14 @@ class FastReadIndexTest {
     private final List<String> callbacks = new ArrayList<>();
     private final FastReadIndex.Reader group = new FastReadIndex.Reader() {
         @Override
-        public void mayRead(PendingRead read, long index) {
+        public void mayRead(long token, long index) {
             callbacks.add("may read at " + index);
         }
 
         @Override
-        public void fallBackToCore(PendingRead read, String silent) {
+        public void fallBackToCore(long token, String silent) {
             callbacks.add("doubts, because of " + silent);
         }
-    };
-    private final PendingRead read = new PendingRead() {
-        @Override
-        public void ready() {}
-
-        @Override
-        public void failed() {}
     };
 
     private void step(Event event) {
@@ -78,7 +71,7 @@ class FastReadIndexTest {
     }
 
     private FastReadIndex newReadIndex() {
-        return new FastReadIndex(group, core, read, 1);
+        return new FastReadIndex(group, core, 1, 1);
     }
 
     @Test
@@ -108,7 +101,7 @@ class FastReadIndexTest {
 
     @Test
     void oneMissingConfirmationFallsBackToTheCoreOnce() {
-        FastReadIndex question = new FastReadIndex(group, core, read, 2);
+        FastReadIndex question = new FastReadIndex(group, core, 1, 2);
         question.confirmed("b", 0);
         question.notConfirmed("c");
         question.notConfirmed("b");

@@ -3,6 +3,7 @@ package io.kvcluster.node.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.storage.raft.RaftLog;
+import io.kvcluster.proto.raft.GroupState;
 import io.kvcluster.raft.Effect;
 import io.kvcluster.raft.LogPosition;
 import io.kvcluster.raft.Message;
@@ -31,7 +32,8 @@ class PersistedGroupTest {
     private static PersistedGroup reopened() throws Exception {
         Effect.Persist write = new Effect.Persist(
                 1, TERM, "c", Message.ReplicaState.INITIAL, HISTORY, LogPosition.START, 0, 1, List.of());
-        byte[] state = PersistedGroup.state(write, 0).toByteArray();
+        byte[] state =
+                PersistedGroup.state(write, GroupState.getDefaultInstance()).toByteArray();
         return PersistedGroup.of(new RaftLog.Recovered<>(state, false, 1, List.of(), 0, null));
     }
 }

@@ -7,6 +7,7 @@ import io.kvcluster.node.seams.memory.TestMemory;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.raft.Term;
+import io.kvcluster.ring.LogName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,15 +71,16 @@ class ReleaseMarkerTest {
         assertThat(marked).containsExactly(2L);
     }
 
-    private static RaftEntry release(int key) {
-        return RaftEntry.of(new Term(1, 1), Key.of("key-" + key), KeyRecord.EMPTY.withOwnership(KeyOwnership.RELEASED));
+    private static EntryPart release(int key) {
+        return RaftEntry.of(new Term(1, 1), Key.of("key-" + key), KeyRecord.EMPTY.withOwnership(KeyOwnership.RELEASED))
+                .split(new LogLayout(new LogName(0, false, 0), List.of(0), 8, 1))[0];
     }
 
     private void stored(long index) {
         marker.stored(entries.get(index), RELEASES);
     }
 
-    private void marked(RaftEntry entry) {
+    private void marked(EntryPart entry) {
         marked.add(entry.index);
         entries.markStored(entry);
         marker.advance(RELEASES);

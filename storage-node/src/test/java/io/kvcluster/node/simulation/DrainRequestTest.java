@@ -66,8 +66,8 @@ class DrainRequestTest {
         link.east.await("the primary is drained", () -> link.westLink.reports().isRemoteDrained());
 
         assertThat(List.of(link.east, link.west))
-                .extracting(
-                        side -> ClientRing.of(side.ring().table(), true, true).getLink())
+                .extracting(side ->
+                        ClientRing.of(side.ring().table(), true, true, true).getLink())
                 .noneMatch(shown -> shown.getDrainRequest() != 0 || shown.getDrainingFor() != 0 || shown.getDrained());
 
         link.west.operator.install("cancels", LinkChange.withdrawDrainRequest(link.west.ring()));

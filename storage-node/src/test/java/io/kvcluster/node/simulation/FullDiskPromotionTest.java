@@ -49,7 +49,7 @@ class FullDiskPromotionTest {
         script = StrongScript.of(
                         3, 0, NodeSetup.DEFAULT.with(GroupSettings.DEFAULT.withRetention(200, 1 << 20, 1 << 20)))
                 .script;
-        List<Key> keys = storeAndFillDisks(128, 1_500);
+        List<Key> keys = storeAndFillDisks(128, 1_520);
 
         assertThat(deleteInOneTransaction(keys, 10)).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
     }
@@ -58,7 +58,7 @@ class FullDiskPromotionTest {
     @Tag("tier2")
     @Tag("transaction")
     void aReplicaThatWasLeftBehindCatchesUpOnItsFullDisk() {
-        List<Key> keys = storeAndFillDisks(128, 600);
+        List<Key> keys = storeAndFillDisks(128, 640);
 
         assertThat(deleteInOneTransaction(keys, 8)).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
     }

@@ -42,6 +42,7 @@ final class LinkedCluster {
                 NodeSetup.DEFAULT.with(side.feed()).at(site),
                 false);
         cluster.replacesMembers = side.heals();
+        cluster.sharesLogs = SimHandovers.isWantedBy(side.plan().seed());
         cluster.machines.forEach(machine -> machine.receivesMoves = true);
         this.operator = new MovingOperator(cluster, MoveFault.NONE, false);
         this.link = new SimLinkOperator(cluster, operator, desired);

@@ -25,6 +25,7 @@ enum Mark {
     TXN_REPLAYED,
     TXN_KEY_EXPIRED,
     TXN_CONDITION_FAILED,
+    LOG_SHARED,
     TXN_RESTORED,
     // single-leader mode
     LED_BY_ONE,

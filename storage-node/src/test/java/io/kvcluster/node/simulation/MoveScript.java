@@ -35,6 +35,9 @@ final class MoveScript {
     private static final long MILLIS = 1_000_000;
     private static final long TIMEOUT_MILLIS = 60_000;
 
+    /** The event loops per node, if there are several. */
+    static final ScopedValue<Integer> LOOPS = ScopedValue.newInstance();
+
     final SimCluster cluster;
     final MovingOperator operator;
     private Runnable watch = () -> {};
@@ -89,7 +92,7 @@ final class MoveScript {
         SimPlan plan = new SimPlan(
                 setup.site().map(site -> site.wan().run.world.seed()).orElse(1L),
                 machines,
-                1,
+                LOOPS.orElse(1),
                 Policy.LAST_WRITER_WINS,
                 EnumSet.of(Fault.KILL),
                 1,

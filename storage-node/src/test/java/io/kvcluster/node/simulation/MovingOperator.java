@@ -274,21 +274,7 @@ final class MovingOperator {
         if (its != null && moves.suspectReplicas(its) > 0) {
             suspectStores.add(storeId);
         }
-        lastReports.put(
-                storeId,
-                new StoreReport(
-                        storeId,
-                        incarnation,
-                        true,
-                        its == null ? 0 : its.epoch(),
-                        its == null ? 0 : moves.suspectReplicas(its),
-                        Long.MAX_VALUE,
-                        1,
-                        moves.copies().stream().map(MovingOperator::proof).toList(),
-                        moves.groups().stream()
-                                .map(group -> new GroupReport(
-                                        group.getPartition(), group.getChangedEpoch(), group.getWaits()))
-                                .toList()));
+        lastReports.put(storeId, report(core));
         if (its == null || its.partitionsOf(storeId).isEmpty()) {
             namesThatOwnedNothing.add(machine.name);
         }
@@ -302,6 +288,23 @@ final class MovingOperator {
                         status.getOwnedPartitions(),
                         status.getHeldRecords(),
                         status.getHints())));
+    }
+
+    static StoreReport report(NodeCore core) {
+        MoveReport moves = core.moves();
+        Ring its = core.keeper().current();
+        return new StoreReport(
+                core.store().identity().storeIdText(),
+                core.store().identity().incarnation(),
+                true,
+                its == null ? 0 : its.epoch(),
+                its == null ? 0 : moves.suspectReplicas(its),
+                Long.MAX_VALUE,
+                1,
+                moves.copies().stream().map(MovingOperator::proof).toList(),
+                moves.groups().stream()
+                        .map(group -> new GroupReport(group.getPartition(), group.getChangedEpoch(), group.getWaits()))
+                        .toList());
     }
 
     private static CopyProof proof(CopyStatus copy) {
@@ -479,6 +482,13 @@ final class MovingOperator {
         }
         DesiredRingState wanted = desiredState(now);
         RingMachine.MachineResult next = RingMachine.next(now, wanted, reports(), new MoveLimits(3, 3, 6));
+        // The desired state rarely stays long enough, so logs are also shared between moves.
+        if (cluster.sharesLogs
+                && (next instanceof RingMachine.Settled
+                        || (changing && now.moving().isEmpty() && random.nextInt(4) == 0))) {
+            RingMachine.MachineResult shared = SimHandovers.share(cluster, now, reports());
+            next = shared instanceof RingMachine.Settled ? next : shared;
+        }
         settled = next instanceof RingMachine.Settled;
         recordWaits(next);
         switch (next) {

@@ -36,6 +36,7 @@ final class MovingSimulation {
     private MovingSimulation(SimPlan plan, MoveFault fault, SimExtension extension, boolean traced) {
         this.extension = extension;
         this.cluster = new SimCluster(plan, fault.components(), extension.setup(), traced);
+        cluster.sharesLogs = SimHandovers.isWantedBy(plan.seed());
         cluster.replacesMembers = replacesMembers(plan.seed());
         cluster.machines.forEach(machine -> machine.receivesMoves = true);
         this.clients = new Clients(cluster);

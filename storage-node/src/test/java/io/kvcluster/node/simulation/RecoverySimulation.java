@@ -42,6 +42,7 @@ final class RecoverySimulation {
     private RecoverySimulation(RecoveryPlan plan, NodeComponents rules, boolean traced) {
         this.plan = plan;
         this.cluster = new SimCluster(plan.base(), rules, plan.setup(), traced);
+        cluster.sharesLogs = SimHandovers.isWantedBy(cluster.plan.seed());
         cluster.machines.forEach(machine -> machine.receivesMoves = true);
         this.clients = new Clients(cluster);
         this.operator = new MovingOperator(cluster, MoveFault.NONE, false);

@@ -116,7 +116,7 @@ record ReplicaProbe(MoveScript script, SimMachine machine, int partition) {
 
     /** The last Raft index whose record is durable in the replica. */
     long storedEntries() {
-        return call(done -> done.accept(core().groups().applied(partition)));
+        return call(done -> done.accept(core().groups().storedIndex(partition).index()));
     }
 
     void raiseWatermark(long hlc) {

@@ -40,7 +40,7 @@ class SiblingCensusTest {
         put(KEY, "apples");
 
         assertThat(count(false)).isZero();
-        assertThat(ClientRing.of(script.ring().table(), true, true).hasSiblingCheck())
+        assertThat(ClientRing.of(script.ring().table(), true, true, true).hasSiblingCheck())
                 .isFalse();
 
         put(KEY, "pears");

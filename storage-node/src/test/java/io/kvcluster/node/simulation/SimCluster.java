@@ -74,6 +74,9 @@ final class SimCluster {
     /** Whether unreachable members and failed disks are replaced. A replaced member that returns joins again. */
     boolean replacesMembers;
 
+    /** See {@link SimHandovers}. */
+    boolean sharesLogs;
+
     /** Whether some of the processes that start from now on warm up for a random time. */
     boolean warmsUpAfterRestarts;
 

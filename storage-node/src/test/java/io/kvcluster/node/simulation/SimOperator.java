@@ -9,6 +9,7 @@ import io.kvcluster.ring.ProtocolLevel;
 import io.kvcluster.ring.Ring;
 import io.kvcluster.ring.RingCheck;
 import io.kvcluster.ring.change.RingChange;
+import io.kvcluster.ring.change.RingMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -61,6 +62,8 @@ final class SimOperator {
         cluster.world.at((100 + random.nextInt(150)) * MILLIS, this::reconcile);
         if (ring == null) {
             ring = first();
+        } else if (cluster.sharesLogs && cluster.plan.policy().hasGroups()) {
+            ring = changeLogs(ring);
         } else if (changing && random.nextInt(5) == 0) {
             ring = next(ring);
         }
@@ -70,6 +73,23 @@ final class SimOperator {
                     .filter(_ -> !changing || random.nextInt(3) == 0)
                     .forEach(machine -> push(machine, now));
         }
+    }
+
+    /** Handovers end while the faults last, so that replicas miss them. The last one may never end, as without an operator. */
+    private Ring changeLogs(Ring before) {
+        if (!changing || random.nextBoolean()) {
+            return before;
+        }
+        Ring next = switch (SimHandovers.share(cluster, before, SimHandovers.reports(cluster))) {
+            case RingMachine.Changed changed -> changed.ring();
+            case RingMachine.Settled _
+            when SimHandovers.hasSharedLog(before) && random.nextInt(4) == 0 -> SimHandovers.dissolve(before);
+            default -> before;
+        };
+        if (!next.equals(before)) {
+            cluster.trace.log("operator", () -> "makes " + next + " with " + next.logs());
+        }
+        return next;
     }
 
     private @Nullable Ring first() {
@@ -120,7 +140,7 @@ final class SimOperator {
                         .map(link -> RingChange.firstSecondary(initial, link))
                         .orElseGet(() -> RingChange.first(initial));
         return switch (made) {
-            case RingChange.Created(Ring first, int sets) -> first;
+            case RingChange.Created(Ring first, int sets) -> SimHandovers.first(cluster, first);
             case RingChange.Refused refused -> throw new IllegalStateException(refused.toString());
         };
     }

@@ -105,6 +105,7 @@ final class Simulation {
         this.plan = plan;
         this.extension = extension;
         this.cluster = new SimCluster(plan, rules, extension.setup(), traced);
+        cluster.sharesLogs = SimHandovers.isWantedBy(plan.seed());
         this.clients = new Clients(cluster);
         this.operator = new SimOperator(cluster);
         this.faults = new Faults(cluster, clients::watch);

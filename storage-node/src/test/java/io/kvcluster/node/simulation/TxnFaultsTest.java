@@ -23,6 +23,30 @@ class TxnFaultsTest {
     static Stream<Arguments> faults() {
         return Stream.of(
                 fault(
+                        PlantedFault.START_BEFORE_HANDOVER,
+                        () -> new SharedLogTest().aHandoverKeepsAWriteThatIsOnlyInThePreviousLog(),
+                        "value"),
+                fault(
+                        PlantedFault.CLOSE_BEFORE_LAST_ENTRY,
+                        () -> new SharedLogTest().aHandoverKeepsAWriteThatIsOnlyInThePreviousLog(),
+                        "value"),
+                fault(
+                        PlantedFault.MISSED_HANDOVER_COUNTS,
+                        () -> new SharedLogTest().aReplicaThatMissedAHandoverDoesNotLeadBeforeItHasTheRecords(),
+                        "value"),
+                fault(
+                        PlantedFault.SERVE_WITH_GAP,
+                        () -> new SharedLogTest().aReplicaWithAGapCommitsButServesNothing(false),
+                        "value"),
+                fault(
+                        PlantedFault.RESTART_FORGETS_GAP,
+                        () -> new SharedLogTest().aReplicaWithAGapCommitsButServesNothing(true),
+                        "value"),
+                fault(
+                        PlantedFault.UNLOCK_BEFORE_ENTRY_IS_KNOWN,
+                        () -> new SharedLogTest().transactionsOnTwoLoopsLoseNoUpdate(),
+                        "value"),
+                fault(
                         PlantedFault.TXN_IGNORES_UNCOMMITTED_ENTRY,
                         () -> new TxnRulesTest().aFailureWaitsForTheEntryThatItRead(),
                         OUTCOME),

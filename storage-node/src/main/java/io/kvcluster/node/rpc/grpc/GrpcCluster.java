@@ -30,7 +30,8 @@ final class GrpcCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
     public void getRing(GetRingRequest request, StreamObserver<GetRingResponse> client) {
         respond(
                 cluster.ring()
-                        .map(ring -> ClientRing.of(ring, request.getIncludeRecovery(), request.getIncludeLink()))
+                        .map(ring -> ClientRing.of(
+                                ring, request.getIncludeRecovery(), request.getIncludeLink(), request.getIncludeLogs()))
                         .map(ring -> GetRingResponse.newBuilder().setRing(ring).build()),
                 client);
     }

@@ -80,7 +80,7 @@ final class HttpCluster {
                     Reason.INVALID_PARAMETER, INCLUDE, include, "recovery, link, or both separated by a comma");
         }
         return cluster.ring()
-                .map(ring -> ClientRing.of(ring, parts.contains(RECOVERY), parts.contains(LINK)))
+                .map(ring -> ClientRing.of(ring, parts.contains(RECOVERY), parts.contains(LINK), false))
                 .map(ring -> HttpReply.json(200, RingJson.write(ring).getBytes(StandardCharsets.UTF_8)))
                 .orElseGet(() -> HttpProblems.toResponse(Problem.noRing()));
     }

@@ -84,7 +84,7 @@ final class Pipeline {
         this.output = output;
         this.receivedBytes = receivedBytes;
         this.strict = services.settings().strictOrder();
-        this.batches = new StrictBatches(services.pipelinedWriters());
+        this.batches = new StrictBatches(services.pipelinedWriters(), services.cluster());
     }
 
     boolean isEmpty() {

@@ -1,12 +1,13 @@
 package io.kvcluster.node.rpc.resp;
 
+import io.kvcluster.node.command.ClusterState;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.redis.Invocation;
 import java.util.List;
 
 /** Chooses how many of a connection's next commands run together under the strict order, and how (ADR 58). */
 final class StrictBatches {
-    /** A transaction in several partitions has about as many durable rounds as this many writes in sequence. */
+    /** A transaction in several Raft logs has about as many durable rounds as this many writes in sequence. */
     private static final int MIN_WRITES = 8;
 
     /** A transaction also locks and promotes the keys that it only reads. */
@@ -23,6 +24,7 @@ final class StrictBatches {
     record Batch(int size, boolean asReads) {}
 
     private final PipelinedWriters writers;
+    private final ClusterState cluster;
 
     /** From the first time that many writes wait, until no command does. */
     private boolean isWriter;
@@ -30,7 +32,8 @@ final class StrictBatches {
     /** Shrinks while runs of reads end early, because the rest of their work is lost. */
     private int maxReads = Integer.MAX_VALUE;
 
-    StrictBatches(PipelinedWriters writers) {
+    StrictBatches(PipelinedWriters writers, ClusterState cluster) {
+        this.cluster = cluster;
         this.writers = writers;
     }
 
@@ -42,7 +45,11 @@ final class StrictBatches {
                 && waiting.get(onOneKey).keys().equals(waiting.getFirst().keys())) {
             onOneKey++;
         }
-        int merged = transactionSize(waiting);
+        int inOneLog = transactionSize(waiting.subList(0, inOneReplicaSet(waiting)), 2);
+        int merged = transactionSize(waiting, MIN_WRITES);
+        if (inOneLog > onOneKey && inOneLog >= Math.min(merged, MIN_WRITES)) {
+            return new Batch(inOneLog, false);
+        }
         if (merged > onOneKey && !isWriter) {
             // The first batch of a burst is no transaction, so that connections which start together count each other
             // in time.
@@ -58,8 +65,20 @@ final class StrictBatches {
         return reads > onOneKey ? new Batch(reads, true) : new Batch(Math.max(1, onOneKey), false);
     }
 
+    /** The number of leading commands whose keys can share a Raft log. Their transaction is one entry. */
+    private int inOneReplicaSet(List<Step> waiting) {
+        int set = cluster.replicaSetOf(waiting.getFirst().keys().iterator().next());
+        int count = 0;
+        while (set >= 0
+                && count < waiting.size()
+                && waiting.get(count).keys().stream().allMatch(key -> cluster.replicaSetOf(key) == set)) {
+            count++;
+        }
+        return count;
+    }
+
     /** The most commands that end with a write and are worth a transaction; 0 for none. */
-    private static int transactionSize(List<Step> waiting) {
+    private static int transactionSize(List<Step> waiting, int minWrites) {
         int size = 0;
         int keys = 0;
         int writes = 0;
@@ -73,7 +92,7 @@ final class StrictBatches {
                     || step.call().command().isScript()) {
                 break;
             }
-            if (!step.isRead() && ++writes >= MIN_WRITES && keys <= MAX_KEYS_PER_WRITE * writes) {
+            if (!step.isRead() && ++writes >= minWrites && keys <= MAX_KEYS_PER_WRITE * writes) {
                 size = i + 1;
             }
         }

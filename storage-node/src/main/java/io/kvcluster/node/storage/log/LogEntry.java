@@ -10,6 +10,9 @@ public abstract class LogEntry {
     /** The segment format of records that hold a hash or a set, and of Raft entries with such records. */
     public static final int TYPED_RECORDS_FORMAT = 4;
 
+    /** The segment format of Raft logs that several partitions share. */
+    public static final int SHARED_LOGS_FORMAT = 5;
+
     private static final byte[] EMPTY_PAYLOAD = {};
     static final Callback NO_CALLBACK = new Callback() {
         @Override

@@ -27,7 +27,7 @@ record SegmentHeader(
         int incarnation) {
     static final int BYTES = 4096;
     /** The highest format version that this software reads. Version 2 added Raft entries. */
-    static final int FORMAT = LogEntry.TYPED_RECORDS_FORMAT;
+    static final int FORMAT = LogEntry.SHARED_LOGS_FORMAT;
 
     private static final long MAGIC = 0x4b56_4c4f_4753_4547L; // "KVLOGSEG"
     private static final int FIELDS = 64;

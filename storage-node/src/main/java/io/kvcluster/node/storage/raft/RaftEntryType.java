@@ -2,6 +2,7 @@ package io.kvcluster.node.storage.raft;
 
 import io.kvcluster.node.storage.log.EntryType;
 import io.kvcluster.node.storage.log.IndexedEntry;
+import io.kvcluster.node.storage.log.LogEntry;
 import io.kvcluster.node.storage.log.StoredEntry;
 
 /**
@@ -15,7 +16,10 @@ enum RaftEntryType implements EntryType {
     /**
      * A Raft group's persistent state. Numbers: the index up to which the Raft log is compacted, and the last index.
      */
-    STATE(9);
+    STATE(9),
+    /** As {@link #ENTRY}, for the shared log whose head is the entry's partition. */
+    SHARED_ENTRY(11),
+    SHARED_STATE(12);
 
     static final int PREFIX_BYTES = 2 * Long.BYTES;
     private static final byte[] NO_KEY = {};
@@ -33,7 +37,28 @@ enum RaftEntryType implements EntryType {
 
     @Override
     public int minFormatVersion() {
-        return 2;
+        return isShared() ? LogEntry.SHARED_LOGS_FORMAT : 2;
+    }
+
+    private boolean isShared() {
+        return this == SHARED_ENTRY || this == SHARED_STATE;
+    }
+
+    static boolean isEntry(EntryType type) {
+        return type == ENTRY || type == SHARED_ENTRY;
+    }
+
+    /** The number in {@link RaftLog} of the log to which an entry with this type and partition belongs. */
+    static int logOf(EntryType type, int partition) {
+        return RaftLog.number(partition, ((RaftEntryType) type).isShared());
+    }
+
+    /** The variant of {@link #ENTRY} or {@link #STATE} for the log with this number. */
+    RaftEntryType in(int log) {
+        if (log == RaftLog.head(log)) {
+            return this;
+        }
+        return this == ENTRY ? SHARED_ENTRY : SHARED_STATE;
     }
 
     @Override

@@ -9,21 +9,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * The persistent logs of the partitions' Raft groups, stored in the store's log.
  *
- * <p>Call each method on the partition's loop, where its callback also runs. The writes of one partition become durable
+ * <p>A log is identified by its {@link #number}. Call each method on its head's loop, where the callback also runs. The writes of one log become durable
  * in submission order. On a full disk they wait instead of being rejected.
  */
 public interface RaftLog {
+    /** A partition can be the head of its own log and of a shared one. The number of the former is that of the partition. */
+    static int number(int head, boolean shared) {
+        return shared ? head | 1 << Short.SIZE : head;
+    }
+
+    static int head(int number) {
+        return (char) number;
+    }
+
     /**
-     * Loads the Raft group's persistent state and entries once the store has recovered its log. The partition must not
+     * Loads the Raft group's persistent state and entries once the store has recovered its log. The log must not
      * be written before {@code done} runs.
      *
      * @param summarize runs on a reader thread for one entry at a time, so that a long log is never entirely in memory;
      *     returns null for an entry that it cannot decode
      */
-    <T> void load(int partition, Function<byte[], @Nullable T> summarize, Consumer<Recovered<T>> done);
+    <T> void load(int number, Function<byte[], @Nullable T> summarize, Consumer<Recovered<T>> done);
 
     /** Reads durable entries. The result ends before the first one that is damaged or no longer in the log. */
-    void read(int partition, long first, int count, Consumer<List<byte[]>> done);
+    void read(int number, long first, int count, Consumer<List<byte[]>> done);
 
     /**
      * Appends the state, if any, and then the entries. They are synced in a commit batch, even with Periodic
@@ -31,10 +40,10 @@ public interface RaftLog {
      *
      * @param durable runs when the entire write is durable
      */
-    void write(int partition, Write write, Runnable durable);
+    void write(int number, Write write, Runnable durable);
 
     /** Discards the Raft group's state and entries after the store has left the partition. */
-    void discard(int partition);
+    void discard(int number);
 
     /**
      * The output of one Raft step that must be persisted.

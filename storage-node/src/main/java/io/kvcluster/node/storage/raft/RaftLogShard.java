@@ -48,11 +48,11 @@ final class RaftLogShard {
         return loop;
     }
 
-    RaftLogIndex indexOf(int partition) {
-        RaftLogIndex logIndex = indexes.get(partition);
+    RaftLogIndex indexOf(int raftLog) {
+        RaftLogIndex logIndex = indexes.get(raftLog);
         if (logIndex == null) {
             logIndex = new RaftLogIndex(liveBytes);
-            indexes.put(partition, logIndex);
+            indexes.put(raftLog, logIndex);
         }
         return logIndex;
     }
@@ -79,9 +79,9 @@ final class RaftLogShard {
     // --- recovery and reads ---
 
     void finishRecovery(RecoveredRaftEntries found) {
-        for (int partition : found.partitions()) {
-            if (partition % loops == number) {
-                found.replayInto(partition, indexOf(partition));
+        for (int raftLog : found.logs()) {
+            if (RaftLog.head(raftLog) % loops == number) {
+                found.replayInto(raftLog, indexOf(raftLog));
             }
         }
         recovered = true;
@@ -89,29 +89,29 @@ final class RaftLogShard {
         waiting.clear();
     }
 
-    <T> void load(int partition, Function<byte[], @Nullable T> summarize, Consumer<RaftLog.Recovered<T>> done) {
-        Runnable retry = () -> load(partition, summarize, done);
+    <T> void load(int raftLog, Function<byte[], @Nullable T> summarize, Consumer<RaftLog.Recovered<T>> done) {
+        Runnable retry = () -> load(raftLog, summarize, done);
         if (!recovered) {
             waiting.add(retry);
             return;
         }
-        RaftLogIndex logIndex = indexOf(partition);
+        RaftLogIndex logIndex = indexOf(raftLog);
         RaftLogIndex.StoredAt state = logIndex.state();
         long first = logIndex.firstIndex();
         List<@Nullable Location> locations = logIndex.locations(first, Integer.MAX_VALUE);
-        StoredGroupReader reader = new StoredGroupReader(log.reader(), partition);
+        StoredGroupReader reader = new StoredGroupReader(log.reader(), RaftLog.head(raftLog));
         runOnReader(
                 reader, () -> reader.load(state == null ? null : state.at(), first, locations, summarize), done, retry);
     }
 
-    void read(int partition, long first, int count, Consumer<List<byte[]>> done) {
-        List<@Nullable Location> locations = indexOf(partition).locations(first, count);
-        StoredGroupReader reader = new StoredGroupReader(log.reader(), partition);
+    void read(int raftLog, long first, int count, Consumer<List<byte[]>> done) {
+        List<@Nullable Location> locations = indexOf(raftLog).locations(first, count);
+        StoredGroupReader reader = new StoredGroupReader(log.reader(), RaftLog.head(raftLog));
         runOnReader(
                 reader,
                 () -> reader.entries(first, locations, bytes -> bytes),
                 done,
-                () -> read(partition, first, count, done));
+                () -> read(raftLog, first, count, done));
     }
 
     /** @param retry runs instead of {@code done} if the readers are busy or compaction moved an entry */

@@ -56,28 +56,28 @@ public final class RaftLogs implements RaftLog, LogUser {
         });
     }
 
-    private RaftLogShard shardOf(int partition) {
-        return shards[partition % shards.length];
+    private RaftLogShard shardOf(int number) {
+        return shards[RaftLog.head(number) % shards.length];
     }
 
     @Override
-    public <T> void load(int partition, Function<byte[], @Nullable T> summarize, Consumer<Recovered<T>> done) {
-        shardOf(partition).load(partition, summarize, done);
+    public <T> void load(int number, Function<byte[], @Nullable T> summarize, Consumer<Recovered<T>> done) {
+        shardOf(number).load(number, summarize, done);
     }
 
     @Override
-    public void read(int partition, long first, int count, Consumer<List<byte[]>> done) {
-        shardOf(partition).read(partition, first, count, done);
+    public void read(int number, long first, int count, Consumer<List<byte[]>> done) {
+        shardOf(number).read(number, first, count, done);
     }
 
     @Override
-    public void write(int partition, Write write, Runnable durable) {
-        RaftLogShard shard = shardOf(partition);
-        RaftLogIndex logIndex = shard.indexOf(partition);
+    public void write(int number, Write write, Runnable durable) {
+        RaftLogShard shard = shardOf(number);
+        RaftLogIndex logIndex = shard.indexOf(number);
         int left = write.entries().size();
         if (write.state().length > 0) {
             appendState(
-                    partition,
+                    number,
                     write.compactedIndex(),
                     write.previousIndex(),
                     ByteBuffer.wrap(write.state()),
@@ -87,7 +87,7 @@ public final class RaftLogs implements RaftLog, LogUser {
             long index = write.previousIndex() + 1 + i;
             append(
                     shard,
-                    partition,
+                    number,
                     RaftEntryType.ENTRY,
                     index,
                     write.compactedIndex(),
@@ -105,7 +105,7 @@ public final class RaftLogs implements RaftLog, LogUser {
 
     private void append(
             RaftLogShard shard,
-            int partition,
+            int number,
             RaftEntryType type,
             long first,
             long second,
@@ -114,21 +114,22 @@ public final class RaftLogs implements RaftLog, LogUser {
             int format,
             IndexingCallback callback) {
         // Rejected only while the store is closing. The callback then never runs, so no dependent message is sent.
-        log.enqueue(new Entry(type, shard.number(), partition, first, second, bytes, hlc, format, callback));
+        log.enqueue(new Entry(
+                type.in(number), shard.number(), RaftLog.head(number), first, second, bytes, hlc, format, callback));
         shard.scheduleLogWakeup();
     }
 
     @Override
-    public void discard(int partition) {
-        appendState(partition, 0, 0, NONE, () -> {});
+    public void discard(int number) {
+        appendState(number, 0, 0, NONE, () -> {});
     }
 
-    private void appendState(int partition, long start, long last, ByteBuffer state, Runnable durable) {
-        RaftLogShard shard = shardOf(partition);
-        RaftLogIndex logIndex = shard.indexOf(partition);
+    private void appendState(int number, long start, long last, ByteBuffer state, Runnable durable) {
+        RaftLogShard shard = shardOf(number);
+        RaftLogIndex logIndex = shard.indexOf(number);
         append(
                 shard,
-                partition,
+                number,
                 RaftEntryType.STATE,
                 start,
                 last,

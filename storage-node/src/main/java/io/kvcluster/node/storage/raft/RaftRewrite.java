@@ -42,9 +42,9 @@ final class RaftRewrite implements SegmentRewrite {
         Relocation relocation =
                 log.newRelocation(shard.number(), result -> log.loop().post(() -> all.completeSubtask(result)));
         for (StoredEntry entry : entries) {
-            RaftLogIndex logIndex = shard.indexOf(entry.partition());
+            RaftLogIndex logIndex = shard.indexOf(RaftEntryType.logOf(entry.type(), entry.partition()));
             Long index =
-                    entry.type() == RaftEntryType.ENTRY ? (Long) entry.buffer().getLong(entry.payloadAt()) : null;
+                    RaftEntryType.isEntry(entry.type()) ? (Long) entry.buffer().getLong(entry.payloadAt()) : null;
             Location from = entry.at();
             if (logIndex.isLive(index, from)) {
                 relocation.add(entry, to -> logIndex.relocate(index, from, to));

@@ -17,53 +17,54 @@ import java.util.TreeMap;
 final class RecoveredRaftEntries implements EntryVisitor {
     private static final int PRUNE_AT = 1_024;
 
-    private static final class PartitionEntries {
+    private static final class GroupEntries {
         private final List<IndexedEntry> found = new ArrayList<>();
         private long newestLsn;
         private long newestCompactedIndex;
         private int pruneAt = PRUNE_AT;
     }
 
-    private final Map<Integer, PartitionEntries> partitions = new TreeMap<>();
+    private final Map<Integer, GroupEntries> logs = new TreeMap<>();
 
     @Override
     public void visit(IndexedEntry entry) {
         if (!(entry.type() instanceof RaftEntryType)) {
             return;
         }
-        PartitionEntries partition = partitions.computeIfAbsent(entry.partition(), absent -> new PartitionEntries());
-        partition.found.add(entry);
-        if (entry.lsn() > partition.newestLsn) {
-            partition.newestLsn = entry.lsn();
-            partition.newestCompactedIndex = compactedIndex(entry);
+        GroupEntries log = logs.computeIfAbsent(
+                RaftEntryType.logOf(entry.type(), entry.partition()), absent -> new GroupEntries());
+        log.found.add(entry);
+        if (entry.lsn() > log.newestLsn) {
+            log.newestLsn = entry.lsn();
+            log.newestCompactedIndex = compactedIndex(entry);
         }
-        if (partition.found.size() >= partition.pruneAt) {
-            partition.found.removeIf(older -> isObsolete(older, partition));
-            partition.pruneAt = Math.max(PRUNE_AT, 2 * partition.found.size());
+        if (log.found.size() >= log.pruneAt) {
+            log.found.removeIf(older -> isObsolete(older, log));
+            log.pruneAt = Math.max(PRUNE_AT, 2 * log.found.size());
         }
     }
 
-    private static boolean isObsolete(IndexedEntry entry, PartitionEntries partition) {
-        return entry.type() == RaftEntryType.ENTRY
-                && entry.lsn() < partition.newestLsn
-                && firstNumber(entry) <= partition.newestCompactedIndex;
+    private static boolean isObsolete(IndexedEntry entry, GroupEntries log) {
+        return RaftEntryType.isEntry(entry.type())
+                && entry.lsn() < log.newestLsn
+                && firstNumber(entry) <= log.newestCompactedIndex;
     }
 
-    /** Returns the partitions that have Raft data. */
-    Set<Integer> partitions() {
-        return partitions.keySet();
+    /** Returns the numbers of the logs that have data. */
+    Set<Integer> logs() {
+        return logs.keySet();
     }
 
-    /** Replays the partition's writes into its index, in their original order. */
-    void replayInto(int partition, RaftLogIndex logIndex) {
-        PartitionEntries recovered = partitions.get(partition);
+    /** Replays the log's writes into its index, in their original order. */
+    void replayInto(int log, RaftLogIndex logIndex) {
+        GroupEntries recovered = logs.get(log);
         if (recovered == null) {
             return;
         }
         recovered.found.sort(Comparator.comparingLong(IndexedEntry::lsn));
         for (IndexedEntry entry : recovered.found) {
             RaftLogIndex.StoredAt kept = new RaftLogIndex.StoredAt(entry.lsn(), entry.at());
-            if (entry.type() == RaftEntryType.ENTRY) {
+            if (RaftEntryType.isEntry(entry.type())) {
                 logIndex.recordEntry(kept, firstNumber(entry), secondNumber(entry));
             } else {
                 logIndex.recordState(kept, firstNumber(entry), secondNumber(entry));
@@ -72,7 +73,7 @@ final class RecoveredRaftEntries implements EntryVisitor {
     }
 
     private static long compactedIndex(IndexedEntry entry) {
-        return entry.type() == RaftEntryType.ENTRY ? secondNumber(entry) : firstNumber(entry);
+        return RaftEntryType.isEntry(entry.type()) ? secondNumber(entry) : firstNumber(entry);
     }
 
     static long firstNumber(IndexedEntry entry) {

@@ -376,12 +376,13 @@ class RespConnectionTest {
     @ParameterizedTest
     @ValueSource(strings = {"DEL", "UNLINK"})
     void aLargeDeleteRunsOnlyIfItMayBeSplit(String command) {
-        MemoryConnection client = connect().send(large(command));
+        String delete = command + String.join("", each(4_200, " k%d"));
+        MemoryConnection client = connect().send(delete);
         assertThat(pendingKeys()).isEmpty();
-        assertThat(client.replies().getFirst()).startsWith("-ERR").contains("200 keys", "splitLargeTransactions");
+        assertThat(client.replies().getFirst()).startsWith("-ERR").contains("4200 keys", "splitLargeTransactions");
 
         port = port(new RedisSettings(true, false, true, false));
-        client = connect().send(large(command));
+        client = connect().send(delete);
         while (!pending.isEmpty()) {
             respondToPass(_ -> new Outcome.Read(List.of(), new byte[0], SERVED));
         }
@@ -512,7 +513,7 @@ class RespConnectionTest {
     }
 
     private static String largeMset() {
-        return IntStream.range(0, 200).mapToObj(i -> " k" + i + " v").collect(Collectors.joining("", "MSET", ""));
+        return IntStream.range(0, 4_200).mapToObj(i -> " k" + i + " v").collect(Collectors.joining("", "MSET", ""));
     }
 
     @Test
@@ -520,7 +521,7 @@ class RespConnectionTest {
         MemoryConnection client = connect().send(largeMset(), "MULTI", largeMset(), "EXEC");
         assertThat(pendingKeys()).isEmpty();
         assertThat(List.of(client.replies().getFirst(), client.replies().getLast()))
-                .allMatch(reply -> reply.contains("200 keys") && reply.contains("splitLargeTransactions"));
+                .allMatch(reply -> reply.contains("4200 keys") && reply.contains("splitLargeTransactions"));
     }
 
     @Test
