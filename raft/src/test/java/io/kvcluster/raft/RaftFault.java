@@ -28,7 +28,7 @@ enum RaftFault {
                     "Leader",
                     "private boolean isConfirmed(long round) {",
                     "private boolean isConfirmed(long round) { if (round >= 0) return true;")),
-    VOTE_FOR_STALE_LOG(1, patch("RaftState", "members.isVoter(self) && upToDate", "members.isVoter(self)")),
+    VOTE_FOR_STALE_LOG(2, patch("RaftState", "members.isVoter(self) && upToDate", "members.isVoter(self)")),
     VOTE_TWICE(3, patch("RaftState", "votedFor == null || votedFor.equals(candidate)", "true")),
     KEEP_PRE_VOTE_DESPITE_LEADER(
             12,
@@ -49,7 +49,7 @@ enum RaftFault {
                     "members.isVoter(self) && (replicaState.complete() || isLossAccepted())",
                     "members.isVoter(self)")),
     TRUST_VOTE_OF_INCOMPLETE_REPLICA(
-            20, patch("Candidate", "votes.put(voter, evidence)", "votes.put(voter, Evidence.COMPLETE)")),
+            3, patch("Candidate", "votes.put(voter, evidence)", "votes.put(voter, Evidence.COMPLETE)")),
     KEEP_TERM_ACROSS_RINGS(
             1,
             patch("Raft", "if (later) {", "if (false) {")

@@ -176,6 +176,7 @@ class SharedLogTest extends RespScript {
             first.boot();
             script.cluster.world.runForMillis(5_000);
         }
+        assertValue(second, "new");
         script.leader(1).takeOffline();
 
         assertValue(first, "new");
