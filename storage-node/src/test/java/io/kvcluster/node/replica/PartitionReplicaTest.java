@@ -1095,4 +1095,28 @@ class PartitionReplicaTest {
 
         assertThat(failure).isInstanceOf(AssertionError.class).hasMessageContaining("[the write-back of a read]");
     }
+
+    @Test
+    void aTombstoneThatRaftOwnsIsNotCollected() {
+        Dot dot = new Dot(20, OTHER);
+        assertThat(merge(new KeyRecord(KeyOwnership.OWNED, List.of(Sibling.tombstone(dot)), Context.of(dot))).events)
+                .containsExactly("durable");
+        replica.repair().buildTree(1_000);
+        raiseWatermark(20);
+
+        assertThat(replica.repair()
+                        .collect(Optional.empty(), 100, Long.MAX_VALUE)
+                        .keys())
+                .as("the collected keys")
+                .isZero();
+    }
+
+    @Test
+    @Tag("tier2")
+    void theCollectionOfAnOwnedTombstoneIsDetected() {
+        Throwable failure =
+                PlantedFault.COLLECT_OWNED_KEYS.apply(() -> catchThrowable(this::aTombstoneThatRaftOwnsIsNotCollected));
+
+        assertThat(failure).isInstanceOf(AssertionError.class).hasMessageContaining("[the collected keys]");
+    }
 }

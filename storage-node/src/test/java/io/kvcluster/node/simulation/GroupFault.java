@@ -16,7 +16,7 @@ enum GroupFault {
     QUORUMS_READ_OWNED_KEYS(PlantedFault.QUORUMS_READ_OWNED_KEYS, 235),
     SKIP_VERSION_QUERY(PlantedFault.SKIP_VERSION_QUERY),
     REPORT_FENCED_WRITE_AS_NOT_APPLIED(PlantedFault.REPORT_FENCED_WRITE_AS_NOT_APPLIED, 1203),
-    COLLECT_OWNED_KEYS(PlantedFault.COLLECT_OWNED_KEYS, 1012) {
+    COLLECT_OWNED_KEYS(PlantedFault.COLLECT_OWNED_KEYS) {
         /** Repair collects only in partitions with leaderless tombstones, so the test triggers the collection. */
         @Override
         NodeComponents components() {

@@ -60,7 +60,7 @@ class GroupsSimTest {
     /** Detection needs a power loss after the failed fsync, and a page that no later batch rewrote. */
     @Test
     void detectsARetriedFsync() {
-        long known = 1243;
+        long known = 2014;
         assertThat(SimRuns.detectsFault(
                         10 * SEEDS,
                         seed -> Simulation.run(
@@ -77,7 +77,7 @@ class GroupsSimTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"QUORUMS_WRITE_BACK_OWNED_KEYS", "FORGET_FENCES"})
+            names = {"QUORUMS_WRITE_BACK_OWNED_KEYS", "COLLECT_OWNED_KEYS", "FORGET_FENCES"})
     void detectsThePlantedFault(GroupFault fault) {
         assertThat(fault.isDetected(2 * SEEDS))
                 .as("a seed detects that " + fault + " violates a guarantee")
