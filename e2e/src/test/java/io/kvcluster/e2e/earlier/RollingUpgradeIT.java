@@ -112,7 +112,7 @@ final class RollingUpgradeIT {
         assertCommandsWork(Release.kvOnCurrentClient(Release.PREVIOUS, Files.createDirectory(folder.resolve("kv"))));
         members.assertRunningWithoutErrors();
 
-        assertThat(members.restartExpectingExit(2, previous)).contains("ring.json", "protocol");
+        assertThat(members.restartExpectingExit(2, previous)).contains("NEWER_FORMAT", "version 5");
         members.start(2, Release.current());
         members.awaitAllUp();
     }
