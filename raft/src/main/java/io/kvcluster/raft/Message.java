@@ -79,11 +79,7 @@ public sealed interface Message {
      *
      * @param maySkip see {@link Effect.StartStateTransfer}
      */
-    record StateTransfer(Term term, LogPosition upTo, long round, boolean maySkip) implements Message {
-        public StateTransfer(Term term, LogPosition upTo, long round) {
-            this(term, upTo, round, false);
-        }
-    }
+    record StateTransfer(Term term, LogPosition upTo, long round, boolean maySkip) implements Message {}
 
     /** Tells an up-to-date follower to start an election immediately (section 3.10 of the thesis). */
     record TimeoutNow(Term term) implements Message {}

@@ -108,7 +108,7 @@ class FollowerTest {
     @Test
     void aStateTransferIsAcknowledgedOnlyOnceTheNewLogStartIsDurable() {
         ScriptedReplica b = new ScriptedReplica("b", THREE, stored(term(2), entries(1, 1, 1, 1, 1, 1)));
-        Message.StateTransfer request = new Message.StateTransfer(term(2), position(4, 2), 0);
+        Message.StateTransfer request = new Message.StateTransfer(term(2), position(4, 2), 0, false);
         assertThat(b.receive("a", request).effects())
                 .contains(new Effect.StartStateTransfer("a", position(4, 2), false));
 
@@ -123,7 +123,7 @@ class FollowerTest {
     @Test
     void aForcedRecoveryEndsAStateTransfer() {
         ScriptedReplica b = new ScriptedReplica("b", THREE, stored(term(1), entries(1)));
-        b.receive("a", new Message.StateTransfer(term(1), position(4, 1), 0));
+        b.receive("a", new Message.StateTransfer(term(1), position(4, 1), 0, false));
         Term recovered = new Term(2, 1);
         List<Entry> entry = List.of(new Entry(recovered, 1));
 

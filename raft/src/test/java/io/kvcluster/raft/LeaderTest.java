@@ -10,12 +10,15 @@ import static io.kvcluster.raft.ScriptedReplica.stored;
 import static io.kvcluster.raft.ScriptedReplica.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kvcluster.raft.Message.ReplicaState;
 import io.kvcluster.raft.ScriptedReplica.Output;
+import io.kvcluster.testing.SourcePatch;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -162,6 +165,29 @@ class LeaderTest {
 
         assertThat(a.step(new Event.LinkLost("c")).sentTo("c", Message.StateTransfer.class))
                 .containsExactly(new Message.StateTransfer(term(1), position(3, 1), 0, false));
+    }
+
+    @Test
+    void aLeaderWithAGapTransfersItsLeadership() {
+        ScriptedReplica a = leader("a", THREE);
+        a.acknowledge("b");
+        a.step(new Event.Restoring(true));
+
+        assertThat(a.ticks(CONFIG.heartbeatTicks(), "b").sentTo("b", Message.TimeoutNow.class))
+                .isNotEmpty();
+    }
+
+    @Test
+    @Tag("tier2")
+    void plantedFaultsInTheRulesForGapsAreDetected() {
+        String leader = "io.kvcluster.raft.Leader";
+
+        assertThat(SourcePatch.replacing(leader, "hasQuorumWithRecords(place.index())", "true")
+                        .apply(() -> catchThrowable(this::aMemberMaySkipEntriesOnlyIfACommitQuorumHasThemWithoutAGap)))
+                .isInstanceOf(AssertionError.class);
+        assertThat(SourcePatch.replacing(leader, "|| state.restoring;", ";")
+                        .apply(() -> catchThrowable(this::aLeaderWithAGapTransfersItsLeadership)))
+                .isInstanceOf(AssertionError.class);
     }
 
     /** An overloaded node drops large messages. While member c is lost, nothing commits until b has the entry. */

@@ -9,10 +9,6 @@ import java.util.Set;
  * @param replicas member indexes
  */
 record ReplicaSetting(Set<Integer> replicas, int read, int write, boolean singleLeader) {
-    ReplicaSetting {
-        replicas = Set.copyOf(replicas);
-    }
-
     static ReplicaSetting of(Partition partition) {
         return new ReplicaSetting(
                 Set.copyOf(partition.getReplicasList()),

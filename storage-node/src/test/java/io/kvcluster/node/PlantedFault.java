@@ -425,6 +425,35 @@ public enum PlantedFault {
     RESTART_FORGETS_GAP(patch("consensus.RaftReplica", "state.setGap(gap)", "state.setGap(gap).clearGap()")),
     UNLOCK_BEFORE_ENTRY_IS_KNOWN(patch(
             "transaction.LeaderTransaction", "localLocks.clear(); if (decision != null)", "if (decision != null)")),
+    WAIT_FOR_LOCAL_LOCKS_IN_ANY_ORDER(patch(
+            "transaction.LeaderTransaction",
+            "new LocalLock(keysOf(partition), ordered,",
+            "new LocalLock(keysOf(partition), true,")),
+    CLOSED_TIME_PASSES_LOCAL_LOCK(patch("consensus.TermLog", "Math.min(upTo, replica.oldestHold())", "upTo")),
+    PROMISE_PASSES_LOCAL_LOCK(patch("replica.RaftStateMachine", "unstored.oldestHold()", "Long.MAX_VALUE")),
+    READ_BEFORE_LOOP_HAS_APPLIED(
+            patch("consensus.LogShare", "submit(() -> reads.await(index,", "submit(() -> reads.await(0 * index,")),
+    COMPACT_WHAT_ONE_LOOP_STORED(
+            patch("consensus.RaftReplica", "Longs.min(storedByShare)", "Longs.max(storedByShare)")),
+    DROP_PROPOSAL_IN_ITS_TERM(patch(
+            "consensus.RaftReplica",
+            "flushScheduled = false;",
+            "flushScheduled = false; if (core.refusal() != null) takeQueued();")),
+    CLOSING_LOG_SERVES(patch("consensus.RaftReplica", "closing ? null : leader", "leader")),
+    HANDOVER_ENDS_WITHOUT_MAJORITY(
+            ringPatch("change.RaftMoveRule", "ring.replicas(partition), enough,", "ring.replicas(partition), 0,")),
+    EARLIER_LOG_PROVES_TRANSFER(
+            patch("consensus.StateTransferTracker", "copied.logEpoch() == layout.name.epoch()", "true")),
+    GAP_CLOSES_TIME(patch("consensus.PartitionLog", "if (!restoring) {", "if (true) {")),
+    GAP_IS_A_SOURCE(patch("consensus.LoopShares", "log.isRestoring() ? 0 :", "false ? 0 :")),
+    OWN_LOG_SKIPS_ENTRIES(patch("consensus.RaftReplica", "maySkip && layout.name.shared()", "maySkip")),
+    ENTRY_HAS_NO_LIMIT(patch("transaction.LeaderTransaction", ".withinEntryLimit(txn, states)", "")),
+    ENTRY_OMITS_CLAIM(
+            patch("transaction.LeaderTransaction", "} else if (key.equals(claim)) {", "} else if (key == null) {")),
+    ENTRY_REPLACES_CLAIM(
+            patch("transaction.LeaderTransaction", "claimed = state.getVersion() != 0", "claimed = false")),
+    EXPIRED_CLAIM_IS_NEW(
+            patch("transaction.KeyLoad", "state.setGoneVersion(term.expiry.horizon());", "state.setGoneVersion(0);")),
 
     // --- reverts of earlier fixes
     MOVE_IGNORES_INCOMPLETE_REPLICA(patch(

@@ -19,7 +19,7 @@ public final class Limits {
     /** The keys, and separately the commands, of a Redis transaction without scripts. */
     public static final int REDIS_TXN_KEYS = 4096;
 
-    /** The total length of those keys. With the values and the replies, the transaction's Raft entry then fits the smallest segment. */
+    /** The total length of those keys. */
     public static final int REDIS_TXN_KEY_BYTES = TXN_KEYS * KEY_BYTES;
 
     /** The default and the least time for which a receipt is kept. Client libraries resend a request for half of it. */
@@ -29,6 +29,9 @@ public final class Limits {
 
     /** The values that a transaction sends, and separately those that it reads and those that it writes. */
     public static final int TXN_BYTES = 2 * 1024 * 1024;
+
+    /** The records that a transaction writes, with their causal contexts, and its results. Its Raft entry must fit the smallest segment. */
+    public static final int TXN_ENTRY_BYTES = 7 * 1024 * 1024;
 
     /** The heap that one condition, operation or result takes besides its key and value. */
     public static final long TXN_ITEM_BYTES = 128;

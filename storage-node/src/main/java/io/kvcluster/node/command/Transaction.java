@@ -1,5 +1,6 @@
 package io.kvcluster.node.command;
 
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +35,10 @@ public record Transaction(
      * @param sequence unsigned; 0 for a caller's own key, and otherwise a client library has chosen the key
      * @param caller the client's identity; empty if it has none
      * @param firstAttemptMillis when the request was first sent; 0 if that is unknown
-     * @param replayOnly without a receipt, the request is refused
      */
-    public record Idempotency(String key, long sequence, String caller, long firstAttemptMillis, boolean replayOnly) {
+    public record Idempotency(String key, long sequence, String caller, long firstAttemptMillis, IfNew ifNew) {
         public Idempotency(String key, long sequence, String caller) {
-            this(key, sequence, caller, 0, false);
+            this(key, sequence, caller, 0, IfNew.APPLY);
         }
 
         /** The key without the quotes of a structured HTTP field (RFC 8941). */
@@ -48,13 +48,26 @@ public record Transaction(
                     : key;
         }
 
+        /** The partition of these bytes has the key's claim. */
+        public byte[] nameBytes() {
+            return name().getBytes(StandardCharsets.UTF_8);
+        }
+
         public Idempotency as(String otherKey, String otherCaller) {
-            return new Idempotency(otherKey, sequence, otherCaller, firstAttemptMillis, replayOnly);
+            return new Idempotency(otherKey, sequence, otherCaller, firstAttemptMillis, ifNew);
         }
 
         public Idempotency firstSentAt(long millis) {
-            return new Idempotency(key, sequence, caller, millis, replayOnly);
+            return new Idempotency(key, sequence, caller, millis, ifNew);
         }
+    }
+
+    /** What happens to a request that has no receipt. */
+    public enum IfNew {
+        APPLY,
+        /** Its entry also claims the caller's key. It is refused if that key has a claim, or may have had one. */
+        CLAIM_AND_APPLY,
+        REFUSE
     }
 
     /** The transaction that equals a put or a delete without a condition. */
@@ -73,15 +86,15 @@ public record Transaction(
         return idempotency != null && idempotency.sequence() == 0;
     }
 
-    public boolean isReplayOnly() {
-        return idempotency != null && idempotency.replayOnly();
+    public IfNew ifNew() {
+        return idempotency == null ? IfNew.APPLY : idempotency.ifNew();
     }
 
-    /** Returns a copy that can only replay its receipt. It must have an idempotency key. */
-    public Transaction replayOnly() {
+    /** It must have an idempotency key. */
+    public Transaction ifNew(IfNew action) {
         Idempotency request = Objects.requireNonNull(idempotency);
         return with(new Idempotency(
-                request.key(), request.sequence(), request.caller(), request.firstAttemptMillis(), true));
+                request.key(), request.sequence(), request.caller(), request.firstAttemptMillis(), action));
     }
 
     /** A transaction that only reads needs no receipt, and is returned unchanged. */

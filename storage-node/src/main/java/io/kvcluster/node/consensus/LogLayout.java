@@ -21,15 +21,12 @@ final class LogLayout {
     /** The index of each share's loop. The log's own loop is the last one. */
     final List<Integer> loops;
 
-    private final int allPartitions;
-
     /** By partition: the position of its share, or -1 if it has another log. */
     private final int[] shares;
 
     LogLayout(LogName name, List<Integer> partitions, int allPartitions, int allLoops) {
         this.name = name;
         this.partitions = partitions;
-        this.allPartitions = allPartitions;
         this.loops = partitions.stream()
                 .map(partition -> partition % allLoops)
                 .distinct()
@@ -56,10 +53,6 @@ final class LogLayout {
         return number(name);
     }
 
-    int allPartitions() {
-        return allPartitions;
-    }
-
     /** Returns the position of the partition's share, or -1 if the partition has another log. */
     int shareOf(int partition) {
         return shares[partition];
@@ -78,6 +71,6 @@ final class LogLayout {
         }
         return InternalKeys.includes(key)
                 ? InternalKeys.partitionOf(key)
-                : Partitioner.partition(key.bytes(), allPartitions);
+                : Partitioner.partition(key.bytes(), shares.length);
     }
 }

@@ -219,7 +219,8 @@ final class Execution implements Runnable {
             return refusal;
         }
         ending = Endings.refusingUnlessReplayed(refusal, ending);
-        command = new Command.Txn(txn.transaction().replayOnly(), txn.request().forwardingToLeader());
+        command = new Command.Txn(
+                txn.transaction().ifNew(Transaction.IfNew.REFUSE), txn.request().forwardingToLeader());
         return null;
     }
 

@@ -15,7 +15,6 @@ import io.kvcluster.proto.txn.TxnStep;
 import io.kvcluster.proto.txn.TxnStepResult;
 import io.kvcluster.proto.txn.TxnStepResult.Status;
 import io.kvcluster.ring.Ring;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -25,6 +24,7 @@ import java.util.function.Consumer;
 /**
  * Runs a transaction with an idempotency key, on the node that received it (ADR 54). A caller's key is first claimed in
  * the partition to which that key hashes. The request then runs in the form of its first attempt, whose home has the receipt.
+ * If the home's log orders that partition, a new request stores its claim in its own entry instead.
  *
  * <p><b>Must</b>: a request without a claim can only replay. It could otherwise apply again in another home.
  */
@@ -87,9 +87,26 @@ final class KeyedRequest {
                 && (ring.isReadOnly() || ring.link().isSecondary())) {
             // It is refused, and must not start Raft in this cluster.
             run(command.transaction(), outcome -> done.accept(settle(outcome, true)));
-        } else {
-            new Claim(ring.partitionOf(request.name().getBytes(StandardCharsets.UTF_8))).send();
+            return;
         }
+        int partition = ring.partitionOf(request.nameBytes());
+        int home = ring.partitionOf(command.key().bytes());
+        if (ring.level().hasSharedLogs() && ring.log(partition).equals(ring.log(home))) {
+            runWithClaim(partition);
+        } else {
+            new Claim(partition).send();
+        }
+    }
+
+    /** <b>Must</b>: only a separate claim decides a refusal. The request may have had another form, or the leader a successor. */
+    private void runWithClaim(int partition) {
+        run(command.transaction().ifNew(Transaction.IfNew.CLAIM_AND_APPLY), outcome -> {
+            if (outcome instanceof Outcome.NotApplied error && error.item() == null) {
+                loop.post(() -> new Claim(partition).send());
+            } else {
+                done.accept(outcome);
+            }
+        });
     }
 
     private final class Claim {
@@ -172,7 +189,9 @@ final class KeyedRequest {
 
         private void replayOr(Transaction txn, Outcome.NotApplied error, Consumer<Outcome> then) {
             coordinator.execute(
-                    new Command.Txn(txn.replayOnly(), command.request().forwardingToLeader()),
+                    new Command.Txn(
+                            txn.ifNew(Transaction.IfNew.REFUSE),
+                            command.request().forwardingToLeader()),
                     outcome -> then.accept(
                             outcome instanceof Outcome.NotApplied refused && !isResult(refused)
                                     ? error.with(refused.receipt())

@@ -291,6 +291,7 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         refusal = why;
         boolean hopeless = why != null
                 && (!why.retryable()
+                        || (claimsKey() && why.reason() != Reason.NO_LEADER)
                         || why.reason() == Reason.NOT_ENOUGH_REPLICAS
                         || why.reason() == Reason.LINK_DOWN
                         || why.reason() == Reason.TIMEOUT
@@ -305,6 +306,13 @@ final class LeaderRequest implements GroupLeaders.TxnCallback {
         } else {
             retryLater();
         }
+    }
+
+    /** Such a request needs its remaining time for a separate claim, without which a refusal stays an unknown outcome. */
+    private boolean claimsKey() {
+        return unsettled == null
+                && execution.command() instanceof Command.Txn txn
+                && txn.transaction().ifNew() == Transaction.IfNew.CLAIM_AND_APPLY;
     }
 
     @Override

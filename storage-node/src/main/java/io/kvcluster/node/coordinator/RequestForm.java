@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * Converts between the forms of one request. They differ in the order of the items with different keys, in the quotes of
  * the idempotency key, and in whether the caller has an identity.
  */
-final class RequestForm {
+public final class RequestForm {
     private static final Comparator<Transaction.Condition> CONDITIONS = Comparator.comparing(Transaction.Condition::key)
             .thenComparingInt(condition -> switch (condition) {
                 case Transaction.IfVersion _ -> 0;
@@ -29,7 +29,7 @@ final class RequestForm {
     private final Transaction.Idempotency request;
     private final TxnClaim claim;
 
-    RequestForm(Transaction txn) {
+    public RequestForm(Transaction txn) {
         List<Integer> conditionOrder = order(txn.conditions(), CONDITIONS);
         List<Integer> operationOrder = order(txn.operations(), Comparator.comparing(Transaction.Operation::key));
         this.request = Objects.requireNonNull(txn.idempotency());
@@ -64,7 +64,7 @@ final class RequestForm {
         return order.stream().map(sorted::get).toList();
     }
 
-    TxnClaim claim() {
+    public TxnClaim claim() {
         return claim;
     }
 

@@ -3,6 +3,7 @@ package io.kvcluster.node.transaction;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
+import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
@@ -111,18 +112,19 @@ final class Claim extends KeyedStep {
         term.log
                 .nextDot(current.greatestHlc(), () -> store(current, claims, claim, result))
                 .ifPresent(dot -> {
-                    TxnClaims.Builder all =
-                            TxnClaims.newBuilder().addClaims(claim.toBuilder().setRenewed(dot.hlc()));
-                    claims.stream()
+                    List<TxnClaim> others = claims.stream()
                             .filter(other -> !other.equals(claim) && other.getRenewed() > term.expiry.horizon())
-                            .forEach(all::addClaims);
-                    propose(
-                            Map.of(
-                                    key,
-                                    Receipt.record(
-                                            current,
-                                            Sibling.value(dot, all.build().toByteArray()))),
-                            result);
+                            .toList();
+                    propose(Map.of(key, record(current, dot, claim, others)), result);
                 });
+    }
+
+    /** @param others the claims of other identities */
+    static KeyRecord record(RecordMeta current, Dot dot, TxnClaim renewed, List<TxnClaim> others) {
+        TxnClaims all = TxnClaims.newBuilder()
+                .addClaims(renewed.toBuilder().setRenewed(dot.hlc()))
+                .addAllClaims(others)
+                .build();
+        return Receipt.record(current, Sibling.value(dot, all.toByteArray()));
     }
 }

@@ -2,11 +2,13 @@ package io.kvcluster.node.transaction;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.node.version.SiblingMeta;
@@ -17,10 +19,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Promotes the keys that a transaction holds in one partition, and reads their states after the whole log. Confined to
- * the partition's loop.
+ * Promotes the keys that a transaction holds in one partition, and reads their states after the whole log. One of
+ * them may be a claim, which needs no promotion. Confined to the partition's loop.
  */
 final class KeyLoad {
     private final LeaderTerm term;
@@ -48,7 +51,19 @@ final class KeyLoad {
         if (!term.log.isOpen() || requester.isAbandoned()) {
             return;
         }
-        RecordMeta meta = term.log.ownedMetaOrPromote(key, requester, () -> promote(key, then));
+        if (InternalKeys.includes(key)) {
+            term.expiry.load(requester, () -> {
+                RecordMeta claim = term.log.latestMeta(key);
+                if (!requester.isAbandoned() && !requester.refuseIf(claim == null ? LeaderRefusal.CANNOT_SAY : null)) {
+                    onFound(key, claim, then);
+                }
+            });
+        } else {
+            onFound(key, term.log.ownedMetaOrPromote(key, requester, () -> promote(key, then)), then);
+        }
+    }
+
+    private void onFound(Key key, @Nullable RecordMeta meta, Runnable then) {
         if (meta != null && metas.put(key, meta) == null && metas.size() == keys.size()) {
             nowMillis = Hlc.millis(term.log.stateMachine().now());
             then.run();
@@ -148,7 +163,11 @@ final class KeyLoad {
                         .setExpiresAtMillis(latest.expiryMillis())
                         .setValueType(ValueTypes.encode(latest.type()));
             }
+            if (InternalKeys.includes(key)) {
+                state.setGoneVersion(term.expiry.horizon());
+            }
             states.add(state.setValueBytes(valueBytes(key))
+                    .setContextBytes(RecordCodec.encodedBytes(meta.context()))
                     .setValue(values.getOrDefault(key, ByteString.EMPTY))
                     .build());
         }

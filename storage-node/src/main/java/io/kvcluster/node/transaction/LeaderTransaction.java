@@ -1,6 +1,7 @@
 package io.kvcluster.node.transaction;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.kvcluster.node.command.InternalKeys;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
@@ -9,6 +10,7 @@ import io.kvcluster.node.consensus.Proposal;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
 import io.kvcluster.node.coordinator.GroupLeaders.TxnCallback;
+import io.kvcluster.node.coordinator.RequestForm;
 import io.kvcluster.node.redis.ScriptThreads;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.version.Dot;
@@ -77,6 +79,12 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
 
     private final @Nullable Receipt receipt;
 
+    /** Null unless the entry also claims the caller's key. It is locked like the other keys. */
+    private final @Nullable Key claim;
+
+    /** The key has a claim, or may have had one. */
+    private boolean claimed;
+
     /** The number of partitions in other logs. */
     private final int remotePartitions;
 
@@ -131,6 +139,11 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                         .put(key, needsValue));
         Transaction.Idempotency request = txn.idempotency();
         this.receipt = request == null ? null : new Receipt(term, txn, request);
+        this.claim = txn.ifNew() == Transaction.IfNew.CLAIM_AND_APPLY ? claimKey(ring, txn) : null;
+        if (claim != null) {
+            keys.computeIfAbsent(InternalKeys.partitionOf(claim), _ -> new LinkedHashMap<>())
+                    .put(claim, false);
+        }
         int remote = 0;
         for (int partition : keys.keySet()) {
             remote += term.log.orders(partition) ? 0 : 1;
@@ -148,9 +161,19 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             callback.failed(ScriptThreads.NOT_ON_LEADER);
             return;
         }
+        if (txn.ifNew() == Transaction.IfNew.CLAIM_AND_APPLY
+                && !term.log.orders(InternalKeys.partitionOf(claimKey(term.log.ring(), txn)))) {
+            callback.refused(LeaderRefusal.CANNOT_SAY); // The sender has another ring.
+            return;
+        }
         LeaderTransaction first = new LeaderTransaction(term, txn, callback);
         first.phase = first.remotePartitions >= MIN_PARTITIONS_TO_RESERVE ? Phase.RESERVING : Phase.LOCKING;
         first.lockHome();
+    }
+
+    private static Key claimKey(Ring ring, Transaction txn) {
+        Transaction.Idempotency request = Objects.requireNonNull(txn.idempotency());
+        return InternalKeys.claim(ring.partitionOf(request.nameBytes()), request);
     }
 
     private Map<Key, Boolean> keysOf(int partition) {
@@ -194,7 +217,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         }
         if (earlier == null) {
             foundNoReceipt = true;
-            if (txn.isReplayOnly()) {
+            if (txn.ifNew() == Transaction.IfNew.REFUSE) {
                 confirm(() -> {
                     callback.foundNoReceipt();
                     callback.refused(LeaderRefusal.READ_ONLY); // The coordinator knows why it must not write.
@@ -355,11 +378,20 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         Iterator<TxnKeyState> each = found.iterator();
         for (Key key : keysOf(partition).keySet()) {
             TxnKeyState state = each.next();
-            states.put(key, state);
-            valueBytes += state.getValueBytes();
+            if (key.equals(claim)) {
+                claimed = state.getVersion() != 0
+                        || term.expiry.mayHaveLost(request().firstAttemptMillis(), state.getGoneVersion());
+            } else {
+                states.put(key, state);
+                valueBytes += state.getValueBytes();
+            }
         }
         floor = Math.max(floor, timestamp);
         onGranted(partition);
+    }
+
+    private Transaction.Idempotency request() {
+        return Objects.requireNonNull(txn.idempotency());
     }
 
     private void onGranted(int partition) {
@@ -385,6 +417,11 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             abort();
             return;
         }
+        if (claimed) {
+            abort();
+            callback.failed(Outcome.NotApplied.reusedKey(request().name()));
+            return;
+        }
         if (txn.hasScripts() && evaluated == null) {
             runScripts();
             return;
@@ -401,9 +438,10 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             // It is not before the dot, so a kept expiry is after the dot.
             long nowMillis =
                     Hlc.millis(Math.max(dot.hlc(), term.log.stateMachine().now()));
-            TxnEffects effects = evaluated == null
-                    ? TxnEffects.of(txn, states, dot.hlc(), nowMillis, () -> false)
-                    : evaluated.at(dot.hlc(), nowMillis);
+            TxnEffects effects = (evaluated == null
+                            ? TxnEffects.of(txn, states, dot.hlc(), nowMillis, () -> false)
+                            : evaluated.at(dot.hlc(), nowMillis))
+                    .withinEntryLimit(txn, states);
             if (!tryHold(effects)) {
                 return;
             }
@@ -462,6 +500,8 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                 .forEach(ofPartition -> ofPartition.forEach((key, meta) -> {
                     if (effects.writes().get(key) instanceof TxnWrite write) {
                         records.put(key, LeaderTerm.record(meta, dot, write));
+                    } else if (key.equals(claim)) {
+                        records.put(key, Claim.record(meta, dot, new RequestForm(txn).claim(), List.of()));
                     }
                 }));
         if (receipt != null) {

@@ -1,6 +1,7 @@
 package io.kvcluster.node.transaction;
 
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.consensus.Proposal;
 import io.kvcluster.node.coordinator.GroupLeaders.LeaderRefusal;
 import io.kvcluster.node.coordinator.GroupLeaders.Requester;
@@ -8,6 +9,7 @@ import io.kvcluster.node.version.Dot;
 import io.kvcluster.node.version.Hlc;
 import io.kvcluster.node.version.KeyOwnership;
 import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.RecordCodec;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.node.version.Sibling;
 import io.kvcluster.proto.txn.TxnAttempt;
@@ -163,6 +165,10 @@ final class Participant {
                 if (load.meta(key).ownership() != KeyOwnership.OWNED) {
                     records.put(key, LeaderTerm.record(load.meta(key), Sibling.tombstone(dot)));
                 }
+            }
+            if (records.values().stream().mapToLong(RecordCodec::encodedBytes).sum() > Limits.TXN_ENTRY_BYTES) {
+                refused(LeaderRefusal.OVERLOADED); // It fits once their tombstones are collected.
+                return;
             }
             TxnSlot value = TxnSlot.newBuilder()
                     .setAttempt(request.step.getAttempt())

@@ -95,8 +95,13 @@ final class ReceiptExpiry {
      * @param firstAttemptMillis 0 if it is unknown; it may be a little ahead of the cluster's time
      */
     boolean mayHaveLost(long firstAttemptMillis) {
+        return mayHaveLost(firstAttemptMillis, horizon());
+    }
+
+    /** The same for the horizon of another partition. */
+    boolean mayHaveLost(long firstAttemptMillis, long horizon) {
         return firstAttemptMillis != 0
-                && (firstAttemptMillis <= Hlc.millis(horizon()) + periodMillis / READINGS
+                && (firstAttemptMillis <= Hlc.millis(horizon) + periodMillis / READINGS
                         || firstAttemptMillis
                                 < term.context.historyStartMillis().getAsLong());
     }

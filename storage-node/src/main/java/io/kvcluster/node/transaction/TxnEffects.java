@@ -2,7 +2,9 @@ package io.kvcluster.node.transaction;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Limits;
 import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
 import io.kvcluster.node.command.TxnEvaluator;
 import io.kvcluster.node.coordinator.GroupLeaders;
@@ -31,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 record TxnEffects(
         Outcome.@Nullable NotApplied error, long version, List<Transaction.Result> results, Map<Key, TxnWrite> writes) {
+    /** The most that a record takes in an entry besides its key, its value and the previous context. */
+    private static final long RECORD_BYTES = 80;
+
+    /** The most that a result takes in a receipt besides its value. */
+    private static final long RESULT_BYTES = 40;
 
     /**
      * <b>Must</b>: one clock reading decides all expiries, and an expired value gets a tombstone. A later leader with a
@@ -95,6 +102,27 @@ record TxnEffects(
                 ? write(key, Optional.empty())
                 : write);
         return new TxnEffects(error, version == 0 ? 0 : laterVersion, results, later);
+    }
+
+    /** Returns a failure without writes if one Raft entry could not hold these effects. The store would refuse that entry. */
+    TxnEffects withinEntryLimit(Transaction txn, Map<Key, TxnKeyState> states) {
+        long bytes = resultBytes() + RESULT_BYTES * results.size();
+        for (Map.Entry<Key, TxnWrite> write : writes.entrySet()) {
+            bytes += RECORD_BYTES
+                    + write.getKey().bytes().length
+                    + write.getValue().getValue().size()
+                    + Objects.requireNonNull(states.get(write.getKey())).getContextBytes();
+        }
+        if (bytes <= Limits.TXN_ENTRY_BYTES) {
+            return this;
+        }
+        Outcome.NotApplied tooLarge = Outcome.NotApplied.at(
+                new Outcome.FailedItem(0, txn.key(), 0),
+                Reason.TXN_TOO_LARGE,
+                "the transaction's records have " + bytes + " bytes with their version history, more than the limit of "
+                        + Limits.TXN_ENTRY_BYTES + "; write fewer keys at once",
+                0);
+        return new TxnEffects(tooLarge, 0, List.of(), Map.of());
     }
 
     TxnReceipt.Builder toReceipt() {

@@ -81,6 +81,10 @@ public final class RecordCodec {
         return Math.toIntExact(bytes);
     }
 
+    public static int encodedBytes(Context context) {
+        return ContextCodec.encodedBytes(context);
+    }
+
     private static long headBytes(KeyOwnership ownership, Context context, int siblings) {
         return 1L
                 + ByteSink.varintBytes(ownership.code())

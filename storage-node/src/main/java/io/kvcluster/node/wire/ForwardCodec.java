@@ -43,7 +43,8 @@ public final class ForwardCodec {
                 if (idempotency != null) {
                     forward.setCaller(idempotency.caller())
                             .setFirstAttemptMillis(idempotency.firstAttemptMillis())
-                            .setReplayOnly(idempotency.replayOnly());
+                            .setReplayOnly(idempotency.ifNew() == Transaction.IfNew.REFUSE)
+                            .setClaimsKey(idempotency.ifNew() == Transaction.IfNew.CLAIM_AND_APPLY);
                 }
                 for (Transaction.Condition condition : txn.transaction().conditions()) {
                     if (condition instanceof Transaction.IfUnchanged(Key key, long hlc)) {
@@ -102,7 +103,7 @@ public final class ForwardCodec {
                                                 sent.sequence(),
                                                 forward.getCaller(),
                                                 forward.getFirstAttemptMillis(),
-                                                forward.getReplayOnly())),
+                                                ifNew(forward))),
                                 txn.request());
             }
             case OPERATION_NOT_SET ->
@@ -114,6 +115,13 @@ public final class ForwardCodec {
                                 "the forwarded request has no supported operation; it must be get, put, delete or txn")
                         .toException();
         };
+    }
+
+    private static Transaction.IfNew ifNew(ForwardRequest forward) {
+        if (forward.getReplayOnly()) {
+            return Transaction.IfNew.REFUSE;
+        }
+        return forward.getClaimsKey() ? Transaction.IfNew.CLAIM_AND_APPLY : Transaction.IfNew.APPLY;
     }
 
     private static Command withReceipt(Command write, ForwardRequest forward) {

@@ -114,7 +114,7 @@ class RaftCodecTest {
                 new Message.Vote(TERM, POSITION),
                 new Message.VoteResponse(TERM, false, Evidence.COMPLETE),
                 new Message.Rejected(TERM, 9, POSITION, 12, 4, REPLICA),
-                new Message.StateTransfer(TERM, POSITION, 5),
+                new Message.StateTransfer(TERM, POSITION, 5, true),
                 new Message.TimeoutNow(TERM),
                 new Message.StaleTerm(TERM))) {
             assertThat(decoded(RaftCodec.encode(message, List.of()))).isEqualTo(message);

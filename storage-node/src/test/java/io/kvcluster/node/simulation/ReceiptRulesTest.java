@@ -65,6 +65,7 @@ class ReceiptRulesTest {
         gate.hold(_ -> false);
         strong.script.await("the request ends", () -> outcome.get() != null);
 
+        assertThat(outcome.get()).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
         assertThat(counter(outcome.get())).as(OUTCOME).isOne();
         assertThat(committed(outcome.get()).replayed()).isTrue();
     }

@@ -2,58 +2,29 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvcluster.node.command.Command;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
-import io.kvcluster.node.command.Outcome;
-import io.kvcluster.node.command.RequestContexts;
-import io.kvcluster.node.command.Transaction;
-import io.kvcluster.ring.LogName;
-import java.util.ArrayList;
+import io.kvcluster.node.rpc.resp.MemoryConnection;
+import io.kvcluster.node.seams.SimWorld;
+import io.kvcluster.node.version.Actor;
+import io.kvcluster.node.version.Context;
+import io.kvcluster.node.version.Dot;
+import io.kvcluster.node.version.Hlc;
+import io.kvcluster.node.version.KeyOwnership;
+import io.kvcluster.node.version.KeyRecord;
+import io.kvcluster.node.version.Sibling;
+import io.kvcluster.proto.raft.GroupMessage;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Partitions that share a Raft log (ADR 67), on nodes with two loops. */
-class SharedLogTest extends RespScript {
-    private final MoveScript script = ScopedValue.where(MoveScript.LOOPS, 2)
-            .where(SimRun.SIZE_FACTOR, 16)
-            .call(() -> start(3, NodeSetup.DEFAULT));
-    private final MessageGate gate = new MessageGate(script);
-
-    /** The preferred leader of the shared log. */
-    private final SimMachine first = script.machines(script.ring().replicas(0)).getFirst();
-
-    private final SimMachine second = script.othersThan(first).getFirst();
-
-    /** Its partition runs on another loop than the log. */
-    private final Key key = script.keyOf(1);
-
-    private void share() {
-        script.cluster.sharesLogs = true;
-        script.await("the partitions share a log", () -> script.ring().logs().size() == 1);
-    }
-
-    private void put(SimMachine machine, String value) {
-        StrongScript.applied(script.put(machine, key, value, ConsistencyLevel.STRONG));
-    }
-
-    private void assertValue(SimMachine machine, String value) {
-        assertThat(script.get(machine, key, ConsistencyLevel.STRONG))
-                .as("value")
-                .containsExactly(value);
-    }
-
-    private void holdRepair() {
-        gate.hold(sent -> sent.message().hasExchangeRequest());
-    }
-
-    private static String mset(int keys, String value) {
-        return "MSET " + String.join(" ", each(keys, i -> "k" + i + " " + value));
-    }
-
+class SharedLogTest extends SharedLogScript {
     @Test
     void aTransactionInOneLogNeedsNoOtherLeader() {
         share();
@@ -97,106 +68,124 @@ class SharedLogTest extends RespScript {
         share();
         script.awaitSettled();
         Key other = script.keyOf(0);
-        List<Outcome> outcomes = new ArrayList<>();
-        for (int i = 0; i < 40; i++) {
-            List<Key> keys = i % 2 == 0 ? List.of(other, key) : List.of(key);
-            Transaction txn = new Transaction(
-                    List.of(),
-                    keys.stream()
-                            .<Transaction.Operation>map(
-                                    each -> new Transaction.Increment(each, 1, 0, Long.MAX_VALUE, 0))
-                            .toList());
-            first.submit(
-                    new Command.Txn(
-                            txn, RequestContexts.of(ConsistencyLevel.STRONG, first.clock.nanos() + 5_000_000_000L)),
-                    outcomes::add);
+        for (int i = 0; i < 20; i++) {
+            submit(first, increment(other, key));
+            submit(first, increment(key));
         }
-        script.await("all have ended", () -> outcomes.size() == 40);
 
-        assertThat(outcomes).hasOnlyElementsOfType(Outcome.Committed.class);
+        assertAllCommit();
         assertValue(first, "40");
     }
 
     @Test
-    void aHandoverKeepsAWriteThatIsOnlyInThePreviousLog() {
-        put(first, "old");
-        script.cluster.world.runForMillis(2_000);
-        put(first, "new");
-
+    void transactionsWithOppositeHomesDoNotDeadlock() {
         share();
+        script.awaitSettled();
+        Key other = script.keyOf(0);
+        for (int i = 0; i < 20; i++) {
+            submit(first, increment(other, key));
+            submit(first, increment(key, other));
+        }
 
-        assertValue(first, "new");
+        assertAllCommit();
+    }
+
+    /** One of the transfers starts while the proposal is on its way from the other loop. */
+    @Test
+    void proposalsOutlastALeadershipTransferThatFails() {
+        share();
+        script.awaitSettled();
+        put(first, "0");
+        gate.hold(sent -> sent.isRaft(0, GroupMessage::hasTakeOver));
+        SimWorld world = script.cluster.world;
+        for (int events = 0; events < 10; events++) {
+            submit(first, increment(key));
+            long until = world.executedEvents() + events;
+            world.runUntil("the transfer is due", 1_000, () -> world.executedEvents() >= until);
+            StrongScript.core(first).groups().transferLeadership(() -> {});
+            world.runForMillis(4_000);
+        }
+
+        assertAllCommit();
+        assertValue(first, "10");
+    }
+
+    /** The probe makes the log's own loop store its records at once, while the other one waits for a batch. */
+    @Test
+    void anEntryIsKeptUntilEveryLoopHasStoredIt() {
+        share();
+        for (int delay = 0; delay < 1_000; delay += 250) {
+            script.cluster.world.runForMillis(2_000 + delay);
+            put(first, "after " + delay);
+            StrongScript.applied(script.put(first, script.keyOf(0), "x".repeat(2_000), ConsistencyLevel.STRONG));
+            script.cluster.world.runForMillis(200);
+            script.cluster.machines.forEach(machine -> new ReplicaProbe(script, machine, 0).storedEntries());
+            script.cluster.world.runForMillis(600);
+
+            script.cluster.machines.forEach(SimMachine::kill);
+            restart(script);
+
+            assertValue(first, "after " + delay);
+        }
     }
 
     @Test
-    void aReplicaThatMissedAHandoverDoesNotLeadBeforeItHasTheRecords() {
-        put(first, "old");
-        script.cluster.world.runForMillis(2_000);
-        gate.hold(sent -> sent.to().equals(first.name)
-                        && (sent.message().hasGroupMessage()
-                                || sent.message().hasGroupHeartbeats()
-                                || sent.message().hasExchangeRequest())
-                || (sent.from().equals(first.name) && sent.message().hasExchangeRequest()));
-        script.cluster.world.runForMillis(2_000);
-        put(second, "new");
+    void aDamagedValueStopsNoOtherPartition() {
         share();
-        holdRepair();
-        script.cluster.world.runForMillis(15_000);
-
-        assertValue(second, "new");
-        gate.release();
-        script.await("it leads", () -> first.leads(1));
-        assertValue(first, "new");
-    }
-
-    /** The preferred leader misses more entries than the others retain, and can copy no records. */
-    private void openGap() {
-        share();
-        put(first, "old");
-        script.cluster.world.runForMillis(2_000);
-        first.takeOffline();
-        script.cluster.world.runForMillis(2_000);
-        put(second, "new");
-        run(script, second, mset(50, "v".repeat(1_000)));
+        put(first, "damaged value");
+        restart(script);
         script.cluster.world.runForMillis(3_000);
-        holdRepair();
-        first.bringOnline();
-        script.await(
-                "it has skipped the entries",
-                () -> first.core() != null && first.core().groups().report().stateTransfers() > 0);
-        script.cluster.world.runForMillis(1_000);
+        SimMachine leader = script.leader(1);
+        script.damage(leader, "damaged value");
+        leader.kill();
+        leader.boot();
+
+        for (int i = 0; i < 100; i++) {
+            submit(second, increment(script.keyOf(0)), 2_000);
+            script.cluster.world.runForMillis(100);
+        }
+
+        assertAllCommit();
+        assertValue(leader, "damaged value");
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aReplicaWithAGapCommitsButServesNothing(boolean restarts) {
-        openGap();
-        if (restarts) {
-            first.kill();
-            first.boot();
-            script.cluster.world.runForMillis(5_000);
-        }
-        assertValue(second, "new");
-        script.leader(1).takeOffline();
-
-        assertValue(first, "new");
-        put(first, "newer");
-        assertThat(first.leads(1)).isFalse();
-        gate.release();
-        script.await("it leads", () -> first.leads(1));
-        assertValue(first, "newer");
+    @EnumSource(FullDisks.Deletes.class)
+    @Tag("tier2")
+    @Tag("transaction")
+    void everyKindOfDeleteRestoresWritesOnFullDisks(FullDisks.Deletes way) {
+        MoveScript small = ScopedValue.where(MoveScript.LOOPS, 2).call(() -> start(3, NodeSetup.DEFAULT));
+        share(small);
+        FullDisks disks = new FullDisks(small);
+        disks.fill();
+        disks.empty(way);
     }
 
+    /** A key's context has an entry for each incarnation of a store that has written it. */
     @Test
-    void aMoveDissolvesTheLogAndTheNewSetsShareAgain() {
+    @Tag("tier2")
+    @Tag("transaction")
+    void aTransactionWhoseEntryWouldNotFitASegmentIsRefused() {
         share();
-        run(script, second, mset(40, "v"));
+        script.cluster.machines.forEach(machine -> machine.disk.capacity(128 << 20));
+        Dot dot = new Dot(Hlc.of(first.clock.wallMillis(), 0), new Actor(7, 1));
+        Context history = Context.of(IntStream.rangeClosed(1, 4_000)
+                .mapToObj(incarnation -> new Context.Entry(new Actor(7, incarnation), dot.hlc() - incarnation + 1))
+                .toList());
+        KeyRecord record =
+                new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.value(dot, new byte[] {'v'})), history);
+        for (String name : each(110, i -> "k" + i)) {
+            int partition = script.ring().partitionOf(Key.of(name).bytes());
+            script.cluster.machines.forEach(
+                    machine -> new ReplicaProbe(script, machine, partition).merge(Key.of(name), record));
+            assertThat(run(script, first, "APPEND " + name + " v")).containsExactly("2");
+        }
 
-        script.operator.setDesired(5, 3, 2, 2);
-        script.await("five members share logs", () -> script.ring().members().size() == 5 && script.operator.settled());
+        MemoryConnection client = connect(first).send(mset(110, "w"));
+        script.cluster.world.runForMillis(5_000);
 
-        assertThat(script.ring().logs()).hasSize(2).allMatch(LogName::shared);
-        assertThat(run(script, second, "MGET k0 k17 k39", mset(40, "w"), "GET k39"))
-                .containsExactly("[v, v, v]", "OK", "w");
+        assertThat(script.cluster.violation()).as("value").isEmpty();
+        assertThat(client.replies().getFirst()).contains("version history", "7340032");
+        assertThat(run(script, first, "GET k0", mset(2, "w"), "GET k0")).containsExactly("vv", "OK", "w");
     }
 }

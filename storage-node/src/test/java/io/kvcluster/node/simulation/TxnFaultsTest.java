@@ -24,27 +24,87 @@ class TxnFaultsTest {
         return Stream.of(
                 fault(
                         PlantedFault.START_BEFORE_HANDOVER,
-                        () -> new SharedLogTest().aHandoverKeepsAWriteThatIsOnlyInThePreviousLog(),
+                        () -> new LogHandoverTest().aHandoverKeepsAWriteThatIsOnlyInThePreviousLog(),
                         "value"),
                 fault(
                         PlantedFault.CLOSE_BEFORE_LAST_ENTRY,
-                        () -> new SharedLogTest().aHandoverKeepsAWriteThatIsOnlyInThePreviousLog(),
+                        () -> new LogHandoverTest().aHandoverKeepsAWriteThatIsOnlyInThePreviousLog(),
                         "value"),
                 fault(
                         PlantedFault.MISSED_HANDOVER_COUNTS,
-                        () -> new SharedLogTest().aReplicaThatMissedAHandoverDoesNotLeadBeforeItHasTheRecords(),
+                        () -> new LogHandoverTest().aReplicaThatMissedAHandoverDoesNotLeadBeforeItHasTheRecords(),
                         "value"),
                 fault(
                         PlantedFault.SERVE_WITH_GAP,
-                        () -> new SharedLogTest().aReplicaWithAGapCommitsButServesNothing(false),
+                        () -> new LogGapTest().aReplicaWithAGapCommitsButServesNothing(false),
                         "value"),
                 fault(
                         PlantedFault.RESTART_FORGETS_GAP,
-                        () -> new SharedLogTest().aReplicaWithAGapCommitsButServesNothing(true),
+                        () -> new LogGapTest().aReplicaWithAGapCommitsButServesNothing(true),
                         "value"),
                 fault(
                         PlantedFault.UNLOCK_BEFORE_ENTRY_IS_KNOWN,
                         () -> new SharedLogTest().transactionsOnTwoLoopsLoseNoUpdate(),
+                        "value"),
+                fault(
+                        PlantedFault.WAIT_FOR_LOCAL_LOCKS_IN_ANY_ORDER,
+                        () -> new SharedLogTest().transactionsWithOppositeHomesDoNotDeadlock(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.CLOSED_TIME_PASSES_LOCAL_LOCK,
+                        () -> new LocalLockTest().noClosedTimePassesTheLock(),
+                        "value"),
+                fault(
+                        PlantedFault.PROMISE_PASSES_LOCAL_LOCK,
+                        () -> new LocalLockTest().noPromiseToRepairPassesTheLock(),
+                        "value"),
+                fault(
+                        PlantedFault.READ_BEFORE_LOOP_HAS_APPLIED,
+                        () -> new TxnRulesTest().aFailureWaitsForTheEntryThatItRead(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.COMPACT_WHAT_ONE_LOOP_STORED,
+                        () -> new SharedLogTest().anEntryIsKeptUntilEveryLoopHasStoredIt(),
+                        "value"),
+                fault(
+                        PlantedFault.DROP_PROPOSAL_IN_ITS_TERM,
+                        () -> new SharedLogTest().proposalsOutlastALeadershipTransferThatFails(),
+                        OUTCOME),
+                fault(
+                        PlantedFault.CLOSING_LOG_SERVES,
+                        () -> new LogHandoverTest().thePreviousLogGetsNoWriteUnderTheRingOfTheHandover(),
+                        "value"),
+                fault(
+                        PlantedFault.HANDOVER_ENDS_WITHOUT_MAJORITY,
+                        () -> new LogHandoverTest().aHandoverWaitsForAMajority(),
+                        "value"),
+                fault(
+                        PlantedFault.GAP_CLOSES_TIME,
+                        () -> new LogGapTest().aReplicaWithAGapClosesNoTimeAndIsNoSource(),
+                        "value"),
+                fault(
+                        PlantedFault.GAP_IS_A_SOURCE,
+                        () -> new LogGapTest().aReplicaWithAGapClosesNoTimeAndIsNoSource(),
+                        "value"),
+                fault(
+                        PlantedFault.OWN_LOG_SKIPS_ENTRIES,
+                        () -> new LogGapTest().aLogOfOnePartitionSkipsNothing(),
+                        "value"),
+                fault(
+                        PlantedFault.ENTRY_HAS_NO_LIMIT,
+                        () -> new SharedLogTest().aTransactionWhoseEntryWouldNotFitASegmentIsRefused(),
+                        "value"),
+                fault(
+                        PlantedFault.ENTRY_OMITS_CLAIM,
+                        () -> new SharedClaimTest().aDifferentRequestWithAnotherHomeIsRefused(),
+                        "value"),
+                fault(
+                        PlantedFault.ENTRY_REPLACES_CLAIM,
+                        () -> new SharedClaimTest().concurrentFormsOfARequestApplyOnce(),
+                        "value"),
+                fault(
+                        PlantedFault.EXPIRED_CLAIM_IS_NEW,
+                        () -> new SharedClaimTest().aLateRepetitionInAnotherFormIsNotApplied(),
                         "value"),
                 fault(
                         PlantedFault.TXN_IGNORES_UNCOMMITTED_ENTRY,

@@ -45,7 +45,8 @@ final class StrictBatches {
                 && waiting.get(onOneKey).keys().equals(waiting.getFirst().keys())) {
             onOneKey++;
         }
-        int inOneLog = transactionSize(waiting.subList(0, inOneReplicaSet(waiting)), 2);
+        List<Step> candidates = waiting.subList(0, transactionSize(waiting, 2));
+        int inOneLog = transactionSize(candidates.subList(0, inOneReplicaSet(candidates)), 2);
         int merged = transactionSize(waiting, MIN_WRITES);
         if (inOneLog > onOneKey && inOneLog >= Math.min(merged, MIN_WRITES)) {
             return new Batch(inOneLog, false);
@@ -67,7 +68,9 @@ final class StrictBatches {
 
     /** The number of leading commands whose keys can share a Raft log. Their transaction is one entry. */
     private int inOneReplicaSet(List<Step> waiting) {
-        int set = cluster.replicaSetOf(waiting.getFirst().keys().iterator().next());
+        int set = waiting.isEmpty()
+                ? -1
+                : cluster.replicaSetOf(waiting.getFirst().keys().iterator().next());
         int count = 0;
         while (set >= 0
                 && count < waiting.size()

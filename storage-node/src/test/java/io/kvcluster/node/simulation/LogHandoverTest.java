@@ -1,0 +1,108 @@
+package io.kvcluster.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvcluster.node.command.ConsistencyLevel;
+import io.kvcluster.node.command.Outcome;
+import io.kvcluster.node.command.Transaction;
+import io.kvcluster.ring.LogName;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+/** Partitions that pass from their own Raft logs to a shared one, and back. */
+class LogHandoverTest extends SharedLogScript {
+    @Test
+    void aHandoverKeepsAWriteThatIsOnlyInThePreviousLog() {
+        put(first, "old");
+        script.cluster.world.runForMillis(2_000);
+        put(first, "new");
+
+        share();
+
+        assertValue(first, "new");
+    }
+
+    @Test
+    void aReplicaThatMissedAHandoverDoesNotLeadBeforeItHasTheRecords() {
+        put(first, "old");
+        script.cluster.world.runForMillis(2_000);
+        gate.hold(sent -> sent.to().equals(first.name)
+                        && (sent.message().hasGroupMessage()
+                                || sent.message().hasGroupHeartbeats()
+                                || sent.message().hasExchangeRequest())
+                || (sent.from().equals(first.name) && sent.message().hasExchangeRequest()));
+        script.cluster.world.runForMillis(2_000);
+        put(second, "new");
+        share();
+        holdRepair();
+        script.cluster.world.runForMillis(15_000);
+
+        assertValue(second, "new");
+        gate.release();
+        script.await("it leads", () -> first.leads(1));
+        assertValue(first, "new");
+    }
+
+    @Test
+    void aMoveDissolvesTheLogAndTheNewSetsShareAgain() {
+        share();
+        run(script, second, mset(40, "v"));
+
+        script.operator.setDesired(5, 3, 2, 2);
+        script.await("five members share logs", () -> script.ring().members().size() == 5 && script.operator.settled());
+
+        assertThat(script.ring().logs()).hasSize(2).allMatch(LogName::shared);
+        assertThat(run(script, second, "MGET k0 k17 k39", mset(40, "w"), "GET k39"))
+                .containsExactly("[v, v, v]", "OK", "w");
+    }
+
+    @Test
+    void aHandoverKeepsTheWritesThatArriveDuringIt() {
+        put(first, "0");
+        script.cluster.sharesLogs = true;
+        for (int i = 0; i < 1_000; i++) {
+            submit(first, increment(key).with(new Transaction.Idempotency("request-" + i, 1, "")));
+            script.cluster.world.runForMillis(2);
+        }
+
+        assertThat(script.ring().logs()).allMatch(LogName::shared);
+        assertAllCommit();
+        assertValue(first, "1000");
+    }
+
+    /** The previous log has a leader, but cannot commit its last entry yet. */
+    @Test
+    void thePreviousLogGetsNoWriteUnderTheRingOfTheHandover() {
+        put(first, "old");
+        gate.hold(sent -> sent.isRaft(1, message -> message.getAppend().getEntriesCount() > 0));
+        script.cluster.sharesLogs = true;
+        gate.awaitHeld(_ -> true);
+        AtomicReference<Outcome> outcome = script.putAsync(first, key, "late", ConsistencyLevel.STRONG);
+        script.cluster.world.runForMillis(100);
+        gate.release();
+        AtomicInteger writes = new AtomicInteger();
+        gate.hold(sent -> !sent.message().getSharedLog()
+                && sent.message().getGroupMessage().toStringUtf8().contains("late")
+                && writes.incrementAndGet() < 0);
+        script.await("the write has ended", () -> outcome.get() != null);
+
+        assertThat(writes).as("value").hasValue(0);
+        StrongScript.applied(outcome.get());
+        assertValue(second, "late");
+    }
+
+    /** No log can commit its last entry. If the ring forgot the previous logs, no replica could lead the new one. */
+    @Test
+    void aHandoverWaitsForAMajority() {
+        put(first, "old");
+        gate.hold(sent -> sent.message().hasGroupMessage() || sent.message().hasGroupHeartbeats());
+        script.cluster.sharesLogs = true;
+        script.await("the handover has started", () -> script.ring().isHandedOver(1));
+        script.cluster.world.runForMillis(5_000);
+        gate.hold(_ -> false);
+        script.cluster.world.runForMillis(5_000);
+
+        assertValue(first, "old");
+    }
+}
