@@ -14,15 +14,16 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Applies changes in a cycle while the other lanes inject faults: scaling from three members to six and back, other
+ * Applies changes in a cycle while the other lanes inject faults: scaling from three members to five or six and back, other
  * replication factors and quorums, single-leader mode, rolling restarts, mixed templates and a lost disk. Ring changes
  * deliberately overlap with node faults. Restarts and lost disks do not (see {@link ChaosState}).
  */
 final class ChangeLane implements Runnable {
     static final Shape INITIAL_SHAPE = Shape.of(3, 3);
-    private static final Shape SIX_MEMBERS = Shape.of(6, 3);
-    private static final Shape FOUR_REPLICAS = Shape.of(6, 4);
-    private static final Shape OTHER_QUORUMS = new Shape(6, 4, 2, 3);
+    private static final int MEMBERS = members();
+    private static final Shape LARGE_SHAPE = Shape.of(MEMBERS, 3);
+    private static final Shape FOUR_REPLICAS = Shape.of(MEMBERS, 4);
+    private static final Shape OTHER_QUORUMS = new Shape(MEMBERS, 4, 2, 3);
     /** Single-leader mode, with read quorum 1 and write quorum 2. */
     private static final Shape SINGLE_LEADER_SHAPE = new Shape(3, 3, 1, 2);
 
@@ -53,6 +54,14 @@ final class ChangeLane implements Runnable {
         this.initialPods = Set.copyOf(cluster.podNames());
     }
 
+    private static int members() {
+        long members = Settings.number("chaos.members", 6);
+        if (members != 5 && members != 6) {
+            throw new IllegalArgumentException("e2e.chaos.members is " + members + ", but must be 5 or 6");
+        }
+        return (int) members;
+    }
+
     @Override
     public void run() {
         while (!state.isOver()) {
@@ -61,8 +70,8 @@ final class ChangeLane implements Runnable {
                 continue;
             }
             step(FaultKind.SCALE_UP, this::scaleUp);
-            boolean lostAtSix = random.nextBoolean();
-            if (lostAtSix) {
+            boolean lostWhileLarge = random.nextBoolean();
+            if (lostWhileLarge) {
                 step(FaultKind.LOST_DISK, () -> disks.lose(shape));
             }
             step(FaultKind.MORE_COPIES, this::raiseReplicationFactor);
@@ -71,7 +80,7 @@ final class ChangeLane implements Runnable {
             step(FaultKind.FEWER_COPIES, this::lowerReplicationFactor);
             step(FaultKind.SCALE_DOWN, this::scaleDown);
             step(FaultKind.SINGLE_LEADER, this::singleLeader);
-            if (lostAtSix) {
+            if (lostWhileLarge) {
                 step(FaultKind.MIXED_VERSIONS, () -> restarts.mixed(INITIAL_SHAPE));
                 step(FaultKind.ROLLING_RESTART, () -> restarts.rolling(INITIAL_SHAPE));
             } else {
@@ -101,7 +110,7 @@ final class ChangeLane implements Runnable {
     /** A zone can be cut only at this stage, and node faults pause while the new members warm up. So the next step waits for the cut. */
     private void scaleUp() {
         long cuts = state.injections(FaultKind.ZONE_CUT);
-        change(FaultKind.SCALE_UP, "3 to 6", this::addMembers, SIX_MEMBERS);
+        change(FaultKind.SCALE_UP, "3 to " + MEMBERS, this::addMembers, LARGE_SHAPE);
         if (kinds.contains(FaultKind.ZONE_CUT) && cuts < ChaosChecker.MIN_INJECTIONS) {
             state.await("a zone is cut", LIMIT, () -> state.isOver() || state.injections(FaultKind.ZONE_CUT) > cuts);
         }
@@ -110,8 +119,8 @@ final class ChangeLane implements Runnable {
     /** The node lane waits only for the members of the ring, so it is held back until the new pods are members. */
     private void addMembers() {
         state.withNodeLock(() -> {
-            patch("{\"replicas\": 6}");
-            state.await("the new pods are members", LIMIT, () -> state.health.hasMembers(SIX_MEMBERS.members()));
+            patch("{\"replicas\": " + MEMBERS + "}");
+            state.await("the new pods are members", LIMIT, () -> state.health.hasMembers(LARGE_SHAPE.members()));
         });
     }
 
@@ -122,7 +131,7 @@ final class ChangeLane implements Runnable {
             more.removeAll(initialPods);
             state.leaving(more);
         });
-        change(FaultKind.SCALE_DOWN, "6 to 3", "{\"replicas\": 3}", INITIAL_SHAPE);
+        change(FaultKind.SCALE_DOWN, MEMBERS + " to 3", "{\"replicas\": 3}", INITIAL_SHAPE);
         state.leaving(Set.of());
     }
 
@@ -132,7 +141,7 @@ final class ChangeLane implements Runnable {
     }
 
     private void lowerReplicationFactor() {
-        change(FaultKind.FEWER_COPIES, "4 to 3", "{\"replicationFactor\": 3}", SIX_MEMBERS);
+        change(FaultKind.FEWER_COPIES, "4 to 3", "{\"replicationFactor\": 3}", LARGE_SHAPE);
         state.setOneReplicaPerZone(true);
     }
 

@@ -390,7 +390,7 @@ class ChaosCheckerTest {
                 .orElseThrow());
         assertThat(problems())
                 .extracting(Violation::toString)
-                .containsExactly("FAULTS_OFTEN: 3 to 6 members was injected 4 times, expected at least 5");
+                .containsExactly("FAULTS_OFTEN: more members was injected 4 times, expected at least 5");
     }
 
     @Test

@@ -281,6 +281,7 @@ final class ChaosE2E {
                         "storage.size",
                         "chaos.load",
                         "chaos.retriedLoad",
+                        "chaos.members",
                         "chaos.without",
                         "chaos.convergence",
                         "chaos.recovery",

@@ -20,7 +20,7 @@ final class ChaosPage {
 
             - **Node faults** affect one node at a time, or one zone if it holds one replica of each partition. They never affect two replicas of a partition.
             - **Control plane faults** kill the operator every minute and stop the API server.
-            - **Changes** repeat in a cycle: 3 to 6 members, replication factor 3 to 4, other quorums and back, replication factor 3, 3 members, single-leader
+            - **Changes** repeat in a cycle: 3 to 5 or 6 members, replication factor 3 to 4, other quorums and back, replication factor 3, 3 members, single-leader
               mode and back, mixed pod templates while the operator is stopped, a rolling restart and a lost disk.
 
             The checkers in module `history` then validate the histories. They share no code with the store, and must first reject a set of known-bad

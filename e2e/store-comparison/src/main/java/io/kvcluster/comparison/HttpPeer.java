@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Accesses kvcluster over HTTP/1.1, with one persistent connection per caller. It uses plain sockets, because a
@@ -71,21 +72,35 @@ final class HttpPeer implements Peer {
 
         @Override
         public void put(String key, byte[] value) throws IOException {
-            if (!exchange("PUT", key, "Content-Type: application/octet-stream" + LENGTH + value.length, value)) {
+            if (!exchange(
+                    "PUT", "/kv/" + key, "Content-Type: application/octet-stream" + LENGTH + value.length, value)) {
                 throw new IOException("PUT " + key + " returned 404");
+            }
+        }
+
+        /** JSON needs text, so each value is as many letters as the given one has bytes. */
+        @Override
+        public void putAll(List<String> keys, byte[] value) throws IOException {
+            String rest = "\",\"type\":\"PUT\",\"value\":\"" + "v".repeat(value.length) + "\"}";
+            byte[] body = keys.stream()
+                    .map(key -> "{\"key\":\"" + key + rest)
+                    .collect(Collectors.joining(",", "{\"operations\":[", "]}"))
+                    .getBytes(StandardCharsets.US_ASCII);
+            if (!exchange("POST", "/txn", "Content-Type: application/json" + LENGTH + body.length, body)) {
+                throw new IOException("POST /txn returned 404");
             }
         }
 
         @Override
         public boolean get(String key) throws IOException {
-            return exchange("GET", key, "Accept: application/octet-stream", new byte[0]);
+            return exchange("GET", "/kv/" + key, "Accept: application/octet-stream", new byte[0]);
         }
 
         /** Returns true for status 200 and false for 404. */
-        private boolean exchange(String method, String key, String headers, byte[] body) throws IOException {
+        private boolean exchange(String method, String path, String headers, byte[] body) throws IOException {
             connectIfIdle();
-            byte[] head = (method + " /kv/" + key + "?consistency=" + level + " HTTP/1.1\r\nHost: localhost\r\n"
-                            + headers + END_OF_HEADERS)
+            byte[] head = (method + " " + path + "?consistency=" + level + " HTTP/1.1\r\nHost: localhost\r\n" + headers
+                            + END_OF_HEADERS)
                     .getBytes(StandardCharsets.US_ASCII);
             byte[] request = Arrays.copyOf(head, head.length + body.length);
             System.arraycopy(body, 0, request, head.length, body.length);
@@ -100,7 +115,7 @@ final class HttpPeer implements Peer {
             int end = response.indexOf(END_OF_HEADERS) + END_OF_HEADERS.length() + length;
             socket.getInputStream().skipNBytes(end - response.length());
             if (!response.startsWith("HTTP/1.1 200") && !response.startsWith("HTTP/1.1 404")) {
-                throw new IOException(method + " " + key + " failed: " + response);
+                throw new IOException(method + " " + path + " failed: " + response);
             }
             return response.startsWith("HTTP/1.1 200");
         }

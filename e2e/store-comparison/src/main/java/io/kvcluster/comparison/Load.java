@@ -17,6 +17,7 @@ final class Load {
     private static final int CALLERS = 50;
     private static final int LOAD_KEYS = 100;
     private static final int MAX_SCAN_KEYS = 100;
+    private static final int SEVERAL_KEYS = 16;
     private static final int WIDE_KEYS = 128;
     private static final int LATEST_KEYS = 400;
 
@@ -80,6 +81,7 @@ final class Load {
                 caller.add(ImmutableMap.of(pair.getFirst(), -1L, pair.getLast(), 1L));
             }
             case UPDATE_PAIR -> caller.putAll(loadedKeys(random, 2), value);
+            case UPDATE_SEVERAL -> caller.putAll(loadedKeys(random, SEVERAL_KEYS), value);
             case UPDATE_WIDE -> caller.putAll(loadedKeys(random, WIDE_KEYS), value);
             case READ_THEN_UPDATE -> {
                 String key = loadedKey(random);

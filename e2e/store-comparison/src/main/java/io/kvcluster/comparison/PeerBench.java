@@ -80,7 +80,7 @@ public final class PeerBench {
                 .append(" cores\n- Versions: ")
                 .append(System.getProperty("comparison.versions", "unknown"))
                 .append(
-                        "\n\nThree nodes of each store and the load run on one machine. The load has 50 blocking callers, 50% reads,\n")
+                        "\n\nAll nodes of the stores and the load run on one machine. The load has 50 blocking callers, 50% reads,\n")
                 .append(
                         "20,000 keys with a Zipfian distribution and 1 KiB values. Servers and clients are warmed up first.\n")
                 .append(

@@ -1,5 +1,6 @@
 package io.kvcluster.comparison;
 
+import com.google.common.collect.Maps;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
@@ -8,6 +9,7 @@ import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.codec.StringCodec;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,11 @@ final class RespPeer implements Peer {
             @Override
             public void put(String key, byte[] value) throws Exception {
                 acknowledge(redis.set(key, value));
+            }
+
+            @Override
+            public void putAll(List<String> keys, byte[] value) throws Exception {
+                acknowledge(redis.mset(Maps.toMap(keys, _ -> value)));
             }
 
             @Override

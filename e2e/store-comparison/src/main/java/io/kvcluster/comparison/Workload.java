@@ -31,12 +31,14 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
         TRANSFER,
         /** Updates two keys in a transaction. */
         UPDATE_PAIR,
+        /** Updates 16 keys in a transaction. */
+        UPDATE_SEVERAL,
         /** Updates 128 keys in a transaction. */
         UPDATE_WIDE
     }
 
     static Workload of(String name) {
-        return switch (name) {
+        return switch (name.replaceFirst("^one-", "")) {
             case "", "a" -> new Workload(name, KEYS, BYTES, Operation.READ, 0.5, Operation.UPDATE);
             case "b" -> new Workload(name, KEYS, BYTES, Operation.READ, 0.95, Operation.UPDATE);
             case "c" -> new Workload(name, KEYS, BYTES, Operation.READ, 1, Operation.READ);
@@ -46,8 +48,9 @@ record Workload(String name, int keys, int valueBytes, Operation first, double s
             case "hot" -> new Workload(name, 1, BYTES, Operation.READ, 0.5, Operation.UPDATE);
             case "new" -> new Workload(name, 0, BYTES, Operation.INSERT, 1, Operation.INSERT);
             case "sessions" -> new Workload(name, 0, BYTES, Operation.READ_LATEST, 0.5, Operation.INSERT);
-            case "puts", "one-puts" -> only(name, KEYS, Operation.UPDATE);
-            case "pairs", "one-pairs" -> only(name, KEYS, Operation.UPDATE_PAIR);
+            case "puts" -> only(name, KEYS, Operation.UPDATE);
+            case "pairs" -> only(name, KEYS, Operation.UPDATE_PAIR);
+            case "several" -> only(name, KEYS, Operation.UPDATE_SEVERAL);
             case "wide" -> only(name, KEYS, Operation.UPDATE_WIDE);
             case "counters", "keyed-counters" -> only(name, KEYS, Operation.INCREMENT);
             case "counter", "limiter" -> only(name, 1, Operation.INCREMENT);

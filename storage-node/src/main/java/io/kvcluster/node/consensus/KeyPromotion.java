@@ -259,6 +259,6 @@ final class KeyPromotion {
     /** Replicas whose disks are lost lower the requirement to all remaining replicas. */
     private static boolean isEnough(Predicate<String> chosen, QuorumNeeds set) {
         return set.count(member -> !member.getDiskGone() && chosen.test(member.getStoreId()))
-                >= Math.min(set.fence(), set.survivors().size());
+                >= Math.min(set.fence(), set.count(member -> !member.getDiskGone()));
     }
 }
