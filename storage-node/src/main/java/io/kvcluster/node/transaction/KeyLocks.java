@@ -3,12 +3,14 @@ package io.kvcluster.node.transaction;
 import io.kvcluster.node.command.Key;
 import io.kvcluster.ring.Partitioner;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,14 +83,12 @@ final class KeyLocks {
 
     /** Without duplicates. */
     static List<Long> hashes(Collection<Key> keys) {
-        List<Long> hashes = new ArrayList<>(keys.size() + 1);
-        for (Key key : keys) {
-            Long hash = hash(key);
-            if (!hashes.contains(hash)) {
-                hashes.add(hash);
-            }
+        if (keys.size() == 1) {
+            return List.of(hash(keys.iterator().next()));
         }
-        return hashes;
+        Set<Long> hashes = LinkedHashSet.newLinkedHashSet(keys.size());
+        keys.forEach(key -> hashes.add(hash(key)));
+        return List.copyOf(hashes);
     }
 
     boolean isFree(Key key) {
@@ -96,7 +96,7 @@ final class KeyLocks {
     }
 
     boolean areFree(List<Long> hashes) {
-        return hashes.stream().noneMatch(queues::containsKey);
+        return queues.isEmpty() || Collections.disjoint(queues.keySet(), hashes);
     }
 
     /**
