@@ -448,8 +448,8 @@ public enum PlantedFault {
     GAP_IS_A_SOURCE(patch("consensus.LoopShares", "log.isRestoring() ? 0 :", "false ? 0 :")),
     OWN_LOG_SKIPS_ENTRIES(patch("consensus.RaftReplica", "maySkip && layout.name.shared()", "maySkip")),
     ENTRY_HAS_NO_LIMIT(patch("transaction.LeaderTransaction", ".withinEntryLimit(txn, states)", "")),
-    ENTRY_OMITS_CLAIM(
-            patch("transaction.LeaderTransaction", "} else if (key.equals(claim)) {", "} else if (key == null) {")),
+    ENTRY_OMITS_CLAIM(patch(
+            "transaction.LeaderTransaction", "} else if (Objects.equals(key, claim)) {", "} else if (key == null) {")),
     ENTRY_REPLACES_CLAIM(
             patch("transaction.LeaderTransaction", "claimed = state.getVersion() != 0", "claimed = false")),
     EXPIRED_CLAIM_IS_NEW(

@@ -378,7 +378,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
         Iterator<TxnKeyState> each = found.iterator();
         for (Key key : keysOf(partition).keySet()) {
             TxnKeyState state = each.next();
-            if (key.equals(claim)) {
+            if (Objects.equals(key, claim)) {
                 claimed = state.getVersion() != 0
                         || term.expiry.mayHaveLost(request().firstAttemptMillis(), state.getGoneVersion());
             } else {
@@ -500,7 +500,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                 .forEach(ofPartition -> ofPartition.forEach((key, meta) -> {
                     if (effects.writes().get(key) instanceof TxnWrite write) {
                         records.put(key, LeaderTerm.record(meta, dot, write));
-                    } else if (key.equals(claim)) {
+                    } else if (Objects.equals(key, claim)) {
                         records.put(key, Claim.record(meta, dot, new RequestForm(txn).claim(), List.of()));
                     }
                 }));
