@@ -194,7 +194,7 @@ IMAGE_ARGS = $(if $(BASE_IMAGE),--build-arg BASE_IMAGE=$(BASE_IMAGE))
 
 # Each image contains a CycloneDX SBOM, built as target/sbom.cdx.json in its module.
 SBOM = org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeBom -DoutputFormat=json -DoutputName=sbom.cdx -DincludeTestScope=false \
-	  -DincludeProvidedScope=false -DprojectType=application -Dcyclonedx.skipAttach=true
+	  -DincludeProvidedScope=false -DprojectType=application -Dcyclonedx.skipAttach=true -Dcyclonedx.skipNotDeployed=false
 
 image-inputs: jdk
 	$(MVN) -q package $(SBOM) $(STAMP) -Dmaven.test.skip=true -Dtracing.agent.skip=false -pl storage-node,operator,local -am
