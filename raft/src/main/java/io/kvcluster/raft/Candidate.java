@@ -53,7 +53,7 @@ final class Candidate implements Role {
     }
 
     private Role countOwnVote() {
-        return countVote(state.self, state.isLossAccepted() ? Evidence.LOSS_ACCEPTED : Evidence.COMPLETE);
+        return countVote(state.self, state.ownEvidence());
     }
 
     private Role countVote(String voter, Evidence evidence) {

@@ -59,7 +59,7 @@ final class Leader implements Role {
             }
         }
         this.confirmers = smallestConfirmQuorum();
-        if (state.isLossAccepted()) {
+        if (!state.replicaState().complete()) {
             state.markRestored(); // its log is the group's history from now on
         }
         state.append(new Entry(state.term(), 0));

@@ -135,11 +135,11 @@ final class RaftState {
     }
 
     /**
-     * Whether a candidate with this last position is up to date. An incomplete replica usually cannot campaign, so it
-     * must not block other candidates with entries that may be uncommitted.
+     * Whether a candidate with this last position is up to date. A replica that cannot campaign must not block other
+     * candidates with entries that may be uncommitted.
      */
     boolean mayVoteFor(LogPosition last) {
-        boolean upToDate = last.isUpToDateWith(replicaState.complete() || isLossAccepted() ? log.last() : log.start());
+        boolean upToDate = last.isUpToDateWith(mayCampaign() ? log.last() : log.start());
         return members.isVoter(self) && upToDate;
     }
 
@@ -153,12 +153,20 @@ final class RaftState {
     }
 
     /** Whether this replica is incomplete and a forced recovery has since accepted the loss. */
-    boolean isLossAccepted() {
+    private boolean isLossAccepted() {
         return !replicaState.complete() && history.lossEpoch() < members.recoveryEpoch();
     }
 
+    /**
+     * How much this replica's vote for itself proves. An incomplete replica that has regained its last position may be the
+     * only one with a committed entry, before a leader has declared it restored.
+     */
+    Evidence ownEvidence() {
+        return evidenceFor(log.last());
+    }
+
     boolean mayCampaign() {
-        return members.isVoter(self) && (replicaState.complete() || isLossAccepted());
+        return members.isVoter(self) && ownEvidence() != Evidence.NONE;
     }
 
     Message.ReplicaState replicaState() {

@@ -139,6 +139,19 @@ class ElectionTest {
         assertThat(a.leads()).isEqualTo(wins);
     }
 
+    @ParameterizedTest(name = "it held {0} entries, and has two")
+    @CsvSource({"2, true", "3, false"})
+    void anIncompleteReplicaWinsOnceItsLogIsAsLongAsBeforeTheLoss(long held, boolean wins) {
+        VoterHistory history = new VoterHistory(1, position(held, 1), Term.NONE, Map.of(), 0);
+        ScriptedReplica a =
+                new ScriptedReplica("a", THREE, stored(term(1), entries(1, 1), new ReplicaState(2, false), history));
+
+        a.campaign(Evidence.COMPLETE, "b");
+
+        assertThat(a.leads()).isEqualTo(wins);
+        assertThat(a.raft.isComplete()).isEqualTo(wins);
+    }
+
     @Test
     void incompleteVotersElectNobodyWhoseVoteWasNotNeededOrWhoseVotesOfAnEarlierRingAreUnknown() {
         ScriptedReplica optional = new ScriptedReplica("a", THREE, stored(term(1), entries(1)));

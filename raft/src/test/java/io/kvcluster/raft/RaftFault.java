@@ -43,11 +43,7 @@ enum RaftFault {
                     "Math.min(message.commit(), message.last())",
                     "Math.min(message.commit(), state.log.lastIndex())")),
     INCOMPLETE_REPLICA_CAMPAIGNS(
-            185,
-            patch(
-                    "RaftState",
-                    "members.isVoter(self) && (replicaState.complete() || isLossAccepted())",
-                    "members.isVoter(self)")),
+            185, patch("RaftState", "return evidenceFor(log.last());", "return Evidence.COMPLETE;")),
     TRUST_VOTE_OF_INCOMPLETE_REPLICA(
             3, patch("Candidate", "votes.put(voter, evidence)", "votes.put(voter, Evidence.COMPLETE)")),
     KEEP_TERM_ACROSS_RINGS(

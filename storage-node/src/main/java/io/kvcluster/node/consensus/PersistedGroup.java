@@ -125,26 +125,32 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
      * count as a first entry that is already compacted, so every other replica needs a state transfer.
      */
     static PersistedGroup afterHandover(long logEpoch) {
-        Term term = new Term(logEpoch, 0);
         return of(
                 GroupState.newBuilder()
                         .setLogEpoch(logEpoch)
-                        .setTerm(RaftCodec.encode(term))
+                        .setTerm(RaftCodec.encode(new Term(logEpoch, 0)))
                         .setVotesUnknownUpTo(RaftCodec.encode(Term.NONE))
                         .setReplica(RaftCodec.encode(Message.ReplicaState.INITIAL))
-                        .setStart(RaftCodec.encode(new LogPosition(1, term)))
+                        .setStart(RaftCodec.encode(handoverEntry(logEpoch)))
                         .build(),
                 List.of());
     }
 
-    /** The state of a replica that has missed a handover. It must not lead, but has promised nothing, so its vote is complete. */
+    private static LogPosition handoverEntry(long logEpoch) {
+        return new LogPosition(1, new Term(logEpoch, 0));
+    }
+
+    /**
+     * The state of a replica that has missed a handover. It lacks only the first entry, so its vote is complete for a candidate
+     * that has it, and it may lead after a state transfer.
+     */
     static PersistedGroup afterMissedHandover(long logEpoch) {
         return of(
                 incomplete(GroupState.newBuilder(), 1, logEpoch)
                         .setLogEpoch(logEpoch)
                         .setTerm(RaftCodec.encode(new Term(logEpoch, 0)))
                         .setVotesUnknownUpTo(RaftCodec.encode(Term.NONE))
-                        .setHeldUpTo(RaftCodec.encode(LogPosition.START))
+                        .setHeldUpTo(RaftCodec.encode(handoverEntry(logEpoch)))
                         .build(),
                 List.of());
     }

@@ -2,6 +2,7 @@ package io.kvcluster.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Transaction;
@@ -23,8 +24,8 @@ class LogHandoverTest extends SharedLogScript {
         assertValue(first, "new");
     }
 
-    @Test
-    void aReplicaThatMissedAHandoverDoesNotLeadBeforeItHasTheRecords() {
+    /** The preferred leader keeps the value "old", while the others store "new" and start the shared log. */
+    private void missHandover() {
         put(first, "old");
         script.cluster.world.runForMillis(2_000);
         gate.hold(sent -> sent.to().equals(first.name)
@@ -35,6 +36,11 @@ class LogHandoverTest extends SharedLogScript {
         script.cluster.world.runForMillis(2_000);
         put(second, "new");
         share();
+    }
+
+    @Test
+    void aReplicaThatMissedAHandoverDoesNotLeadBeforeItHasTheRecords() {
+        missHandover();
         holdRepair();
         script.cluster.world.runForMillis(15_000);
 
@@ -42,6 +48,26 @@ class LogHandoverTest extends SharedLogScript {
         gate.release();
         script.await("it leads", () -> first.leads(1));
         assertValue(first, "new");
+    }
+
+    /** It never learns that it is restored, and only it and the damaged leader have the last write. */
+    @Test
+    void aReplicaThatMissedAHandoverLeadsOnceItHasCaughtUp() {
+        missHandover();
+        SimMachine leader = script.leader(1);
+        SimMachine lagging = MoveScript.firstNotIn(script.othersThan(first), List.of(leader));
+        gate.hold(sent -> (sent.to().equals(lagging.name) && sent.message().hasGroupMessage())
+                || sent.isRaft(0, message -> message.getAppend().getHeals() != 0));
+        put(leader, "last");
+
+        script.cut(leader, script.othersThan(leader));
+        script.markSuspect(leader, 0);
+        script.cluster.world.runForMillis(1_000);
+        gate.hold(_ -> false);
+        script.heal();
+        script.cluster.world.runForMillis(10_000);
+
+        assertValue(lagging, "last");
     }
 
     @Test
