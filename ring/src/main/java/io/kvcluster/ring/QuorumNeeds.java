@@ -87,6 +87,12 @@ public record QuorumNeeds(List<Member> members, int read, int write, boolean sin
         return members.stream().filter(member -> !member.getDiskGone()).toList();
     }
 
+    /** Whether this many members match. Lost disks lower the requirement to all survivors. */
+    public boolean hasSurvivors(int needed, Predicate<Member> matches) {
+        int found = count(member -> !member.getDiskGone() && matches.test(member));
+        return found >= Math.min(needed, size() - count(Member::getDiskGone));
+    }
+
     public int count(Predicate<Member> matches) {
         int count = 0;
         for (Member member : members) {

@@ -453,7 +453,7 @@ public enum PlantedFault {
     ENTRY_REPLACES_CLAIM(
             patch("transaction.LeaderTransaction", "claimed = state.getVersion() != 0", "claimed = false")),
     EXPIRED_CLAIM_IS_NEW(
-            patch("transaction.KeyLoad", "state.setGoneVersion(term.expiry.horizon());", "state.setGoneVersion(0);")),
+            patch("transaction.KeyLoad", "state.setClaimHorizon(term.expiry.horizon());", "state.setClaimHorizon(0);")),
 
     // --- reverts of earlier fixes
     MOVE_IGNORES_INCOMPLETE_REPLICA(patch(

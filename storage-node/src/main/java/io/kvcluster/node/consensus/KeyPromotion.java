@@ -256,9 +256,7 @@ final class KeyPromotion {
         return localOnly || (isEnough(chosen, ring.needs(partition)) && isEnough(chosen, ring.targetNeeds(partition)));
     }
 
-    /** Replicas whose disks are lost lower the requirement to all remaining replicas. */
     private static boolean isEnough(Predicate<String> chosen, QuorumNeeds set) {
-        return set.count(member -> !member.getDiskGone() && chosen.test(member.getStoreId()))
-                >= Math.min(set.fence(), set.count(member -> !member.getDiskGone()));
+        return set.hasSurvivors(set.fence(), member -> chosen.test(member.getStoreId()));
     }
 }

@@ -30,6 +30,9 @@ final class Execution implements Runnable {
     private final Consumer<Outcome> done;
     private long startedNanos;
 
+    /** If it is refused, {@link KeyedRequest} runs the operation again. */
+    private final boolean includesClaim;
+
     /** Covers the stored values; null if the command loads none, or its caller holds the memory. */
     private @Nullable MemoryLease memory;
     /** The key is known to be fenced or Raft-owned. */
@@ -60,6 +63,8 @@ final class Execution implements Runnable {
         this.partition = partition;
         this.trace = trace;
         this.done = done;
+        this.includesClaim =
+                command instanceof Command.Txn txn && txn.transaction().ifNew() == Transaction.IfNew.CLAIM_AND_APPLY;
     }
 
     /** Creates the execution of a read at level quorum that returns the whole record. */
@@ -312,7 +317,7 @@ final class Execution implements Runnable {
     private void respond(Outcome outcome) {
         ReplicaSet.NodeServices node = coordinator.node;
         // Only the node that received an operation from the client counts it.
-        if (!internal && !command.request().forwarded()) {
+        if (!internal && !command.request().forwarded() && !(includesClaim && KeyedRequest.needsSeparateClaim(outcome))) {
             node.events().finished(level, kind(), outcome, node.clock().nanos() - startedNanos);
         }
         trace.finished(level, outcome);

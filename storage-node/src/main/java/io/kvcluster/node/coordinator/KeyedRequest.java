@@ -57,6 +57,11 @@ final class KeyedRequest {
         return error.item() != null || error.reason() == Reason.IDEMPOTENCY_KEY_REUSED;
     }
 
+    /** Whether a first try that included the claim must be repeated with a separate one. */
+    static boolean needsSeparateClaim(Outcome outcome) {
+        return outcome instanceof Outcome.NotApplied error && error.item() == null;
+    }
+
     /** Thread-safe. */
     void start() {
         long nowMillis = Hlc.millis(node.hlc().current());
@@ -101,7 +106,7 @@ final class KeyedRequest {
     /** <b>Must</b>: only a separate claim decides a refusal. The request may have had another form, or the leader a successor. */
     private void runWithClaim(int partition) {
         run(command.transaction().ifNew(Transaction.IfNew.CLAIM_AND_APPLY), outcome -> {
-            if (outcome instanceof Outcome.NotApplied error && error.item() == null) {
+            if (needsSeparateClaim(outcome)) {
                 loop.post(() -> new Claim(partition).send());
             } else {
                 done.accept(outcome);

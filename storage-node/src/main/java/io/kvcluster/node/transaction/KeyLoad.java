@@ -164,7 +164,7 @@ final class KeyLoad {
                         .setValueType(ValueTypes.encode(latest.type()));
             }
             if (InternalKeys.includes(key)) {
-                state.setGoneVersion(term.expiry.horizon());
+                state.setClaimHorizon(term.expiry.horizon());
             }
             states.add(state.setValueBytes(valueBytes(key))
                     .setContextBytes(RecordCodec.encodedBytes(meta.context()))

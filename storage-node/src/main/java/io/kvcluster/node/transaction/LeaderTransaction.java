@@ -128,7 +128,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     /** The effects of a transaction with scripts, once they have run. */
     private @Nullable TxnEffects evaluated;
 
-    private LeaderTransaction(LeaderTerm term, Transaction txn, TxnCallback callback) {
+    private LeaderTransaction(LeaderTerm term, Transaction txn, @Nullable Key claim, TxnCallback callback) {
         this.term = term;
         this.txn = txn;
         this.callback = callback;
@@ -139,7 +139,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
                         .put(key, needsValue));
         Transaction.Idempotency request = txn.idempotency();
         this.receipt = request == null ? null : new Receipt(term, txn, request);
-        this.claim = txn.ifNew() == Transaction.IfNew.CLAIM_AND_APPLY ? claimKey(ring, txn) : null;
+        this.claim = claim;
         if (claim != null) {
             keys.computeIfAbsent(InternalKeys.partitionOf(claim), _ -> new LinkedHashMap<>())
                     .put(claim, false);
@@ -161,19 +161,17 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             callback.failed(ScriptThreads.NOT_ON_LEADER);
             return;
         }
-        if (txn.ifNew() == Transaction.IfNew.CLAIM_AND_APPLY
-                && !term.log.orders(InternalKeys.partitionOf(claimKey(term.log.ring(), txn)))) {
+        Key claim = txn.ifNew() == Transaction.IfNew.CLAIM_AND_APPLY
+                        && txn.idempotency() instanceof Transaction.Idempotency request
+                ? InternalKeys.claim(term.log.ring().partitionOf(request.nameBytes()), request)
+                : null;
+        if (claim != null && !term.log.orders(InternalKeys.partitionOf(claim))) {
             callback.refused(LeaderRefusal.CANNOT_SAY); // The sender has another ring.
             return;
         }
-        LeaderTransaction first = new LeaderTransaction(term, txn, callback);
+        LeaderTransaction first = new LeaderTransaction(term, txn, claim, callback);
         first.phase = first.remotePartitions >= MIN_PARTITIONS_TO_RESERVE ? Phase.RESERVING : Phase.LOCKING;
         first.lockHome();
-    }
-
-    private static Key claimKey(Ring ring, Transaction txn) {
-        Transaction.Idempotency request = Objects.requireNonNull(txn.idempotency());
-        return InternalKeys.claim(ring.partitionOf(request.nameBytes()), request);
     }
 
     private Map<Key, Boolean> keysOf(int partition) {
@@ -270,7 +268,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
     private void restartInOrder() {
         Phase reached = phase;
         abort();
-        LeaderTransaction next = new LeaderTransaction(term, txn, callback);
+        LeaderTransaction next = new LeaderTransaction(term, txn, claim, callback);
         next.ordered = true;
         next.phase = reached;
         next.lock(keys.firstKey());
@@ -380,7 +378,7 @@ final class LeaderTransaction implements LeaderTerm.Work, Requester {
             TxnKeyState state = each.next();
             if (Objects.equals(key, claim)) {
                 claimed = state.getVersion() != 0
-                        || term.expiry.mayHaveLost(request().firstAttemptMillis(), state.getGoneVersion());
+                        || term.expiry.mayHaveLost(request().firstAttemptMillis(), state.getClaimHorizon());
             } else {
                 states.put(key, state);
                 valueBytes += state.getValueBytes();

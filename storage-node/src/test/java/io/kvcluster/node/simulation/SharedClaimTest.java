@@ -45,6 +45,7 @@ class SharedClaimTest extends SharedLogScript {
 
         assertAllCommit();
         assertValue(first, "2");
+        assertThat(script.cluster.machines).allMatch(machine -> machine.countedRefusals == 0);
     }
 
     @Test

@@ -51,6 +51,9 @@ final class SimMachine {
     /** Number of fsync failures injected, including pending ones. */
     int fsyncFailures;
 
+    /** The operations that the metrics count as not applied. */
+    int countedRefusals;
+
     /** Durable data was lost on this machine at some point. */
     boolean lostData;
 

@@ -66,7 +66,9 @@ final class SimNodeListener implements StoreListener, OperationEvents, ReplicaEv
     // --- operations
 
     @Override
-    public void finished(ConsistencyLevel level, Kind kind, Outcome outcome, long nanos) {}
+    public void finished(ConsistencyLevel level, Kind kind, Outcome outcome, long nanos) {
+        machine.countedRefusals += outcome instanceof Outcome.NotApplied ? 1 : 0;
+    }
 
     @Override
     public void quorumFailed(Kind kind) {}
