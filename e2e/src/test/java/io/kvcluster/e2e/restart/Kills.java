@@ -22,6 +22,9 @@ final class Kills {
     private static final List<Integer> PUTS =
             IntStream.range(0, 48).filter(i -> !Caller.isRead(i)).boxed().toList();
 
+    /** The same in every run, because the callers compete for the cores. One of three pods leads at least this many. */
+    private static final int FAILOVER_KEYS = 10;
+
     private final KvStore store;
     private final Cluster cluster;
 
@@ -30,7 +33,7 @@ final class Kills {
         this.cluster = store.cluster();
     }
 
-    /** Kills the pod that leads most of some keys, after their Raft groups were idle. Returns the sorted milliseconds for its keys. */
+    /** Kills the pod that leads most of some keys, after their Raft groups were idle. Returns the sorted milliseconds for some of its keys. */
     List<Long> failover(Duration idle) throws IOException {
         try (Caller caller = HttpCaller.of(store.service(), "strong", Caller.TIMEOUT)) {
             for (int put : PUTS) {
@@ -49,7 +52,7 @@ final class Kills {
                 .orElseThrow();
         long killed = kill(List.of(victim.getKey()));
         return inParallel(
-                        victim.getValue(),
+                        victim.getValue().stream().limit(FAILOVER_KEYS).toList(),
                         put -> millisUntilSuccess(HttpCaller.of(survivor, "strong", CONNECT_TIMEOUT), put, killed))
                 .stream()
                 .sorted()
