@@ -448,6 +448,7 @@ public enum PlantedFault {
     GAP_IS_A_SOURCE(patch("consensus.LoopShares", "log.isRestoring() ? 0 :", "false ? 0 :")),
     OWN_LOG_SKIPS_ENTRIES(patch("consensus.RaftReplica", "maySkip && layout.name.shared()", "maySkip")),
     ENTRY_HAS_NO_LIMIT(patch("transaction.LeaderTransaction", ".withinEntryLimit(txn, states)", "")),
+    LOCK_ENTRY_HAS_NO_LIMIT(patch("transaction.Participant", "> Limits.TXN_ENTRY_BYTES", "< 0")),
     ENTRY_OMITS_CLAIM(patch(
             "transaction.LeaderTransaction", "} else if (Objects.equals(key, claim)) {", "} else if (key == null) {")),
     ENTRY_REPLACES_CLAIM(

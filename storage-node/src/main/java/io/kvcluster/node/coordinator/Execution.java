@@ -317,7 +317,9 @@ final class Execution implements Runnable {
     private void respond(Outcome outcome) {
         ReplicaSet.NodeServices node = coordinator.node;
         // Only the node that received an operation from the client counts it.
-        if (!internal && !command.request().forwarded() && !(includesClaim && KeyedRequest.needsSeparateClaim(outcome))) {
+        if (!internal
+                && !command.request().forwarded()
+                && !(includesClaim && KeyedRequest.needsSeparateClaim(outcome))) {
             node.events().finished(level, kind(), outcome, node.clock().nanos() - startedNanos);
         }
         trace.finished(level, outcome);

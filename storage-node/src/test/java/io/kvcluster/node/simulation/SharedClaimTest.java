@@ -6,6 +6,7 @@ import io.kvcluster.node.command.Key;
 import io.kvcluster.node.command.Outcome;
 import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.command.Transaction;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A caller's idempotency key whose claim is in another partition of the request's log (ADR 54). */
@@ -58,6 +59,19 @@ class SharedClaimTest extends SharedLogScript {
 
         assertValue(first, "1");
         StrongScript.refused(outcomes.getLast(), Reason.IDEMPOTENCY_KEY_REUSED);
+    }
+
+    @Test
+    void aClaimSurvivesAForcedRecovery() {
+        submit(second, keyed(increment(key, other)));
+        assertAllCommit();
+
+        script.operator.forceRecovery(Set.of());
+        script.await("all nodes have recovered", () -> script.allNodesUse(script.ring()));
+        submit(second, keyed(increment(other, key)));
+
+        assertAllCommit();
+        assertValue(first, "2");
     }
 
     /** The home of the second form has never had a receipt, so only the claim's partition knows that it is too late. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvcluster.node.command.ConsistencyLevel;
 import io.kvcluster.node.command.Key;
+import io.kvcluster.node.command.Reason;
 import io.kvcluster.node.rpc.resp.MemoryConnection;
 import io.kvcluster.node.seams.SimWorld;
 import io.kvcluster.node.version.Actor;
@@ -16,7 +17,9 @@ import io.kvcluster.node.version.Sibling;
 import io.kvcluster.proto.raft.GroupMessage;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,18 +165,51 @@ class SharedLogTest extends SharedLogScript {
     }
 
     /** A key's context has an entry for each incarnation of a store that has written it. */
+    private KeyRecord withLongHistory(KeyOwnership ownership, Function<Dot, Sibling> sibling) {
+        Dot dot = new Dot(Hlc.of(first.clock.wallMillis(), 0), new Actor(7, 1));
+        Context history = Context.of(IntStream.rangeClosed(1, 4_000)
+                .mapToObj(incarnation -> new Context.Entry(new Actor(7, incarnation), dot.hlc() - incarnation + 1))
+                .toList());
+        return new KeyRecord(ownership, List.of(sibling.apply(dot)), history);
+    }
+
+    /** A single leader's lock in another log writes a tombstone for each released key. */
+    @Test
+    @Tag("tier2")
+    @Tag("transaction")
+    void aLockWhoseEntryWouldNotFitASegmentIsRefused() {
+        script.operator.setSingleLeaderMode(2);
+        script.awaitSettled();
+        script.cluster.machines.forEach(machine -> machine.disk.capacity(128 << 20));
+        holdRepair(); // No tombstone is collected.
+        KeyRecord released = withLongHistory(KeyOwnership.RELEASED, Sibling::tombstone);
+        List<Key> keys = Stream.iterate(0, i -> i + 1)
+                .map(i -> Key.of("k" + i))
+                .filter(each -> script.ring().partitionOf(each.bytes()) == 1)
+                .limit(110)
+                .toList();
+        for (SimMachine machine : script.cluster.machines) {
+            keys.forEach(each -> new ReplicaProbe(script, machine, 1).merge(each, released));
+        }
+
+        submit(
+                first,
+                increment(
+                        Stream.concat(Stream.of(script.keyOf(0)), keys.stream()).toArray(Key[]::new)));
+        script.cluster.world.runForMillis(6_000);
+
+        assertThat(script.cluster.violation()).as("value").isEmpty();
+        StrongScript.refused(outcomes.getLast(), Reason.OVERLOADED);
+        put(first, "the leader still serves");
+    }
+
     @Test
     @Tag("tier2")
     @Tag("transaction")
     void aTransactionWhoseEntryWouldNotFitASegmentIsRefused() {
         share();
         script.cluster.machines.forEach(machine -> machine.disk.capacity(128 << 20));
-        Dot dot = new Dot(Hlc.of(first.clock.wallMillis(), 0), new Actor(7, 1));
-        Context history = Context.of(IntStream.rangeClosed(1, 4_000)
-                .mapToObj(incarnation -> new Context.Entry(new Actor(7, incarnation), dot.hlc() - incarnation + 1))
-                .toList());
-        KeyRecord record =
-                new KeyRecord(KeyOwnership.LEADERLESS, List.of(Sibling.value(dot, new byte[] {'v'})), history);
+        KeyRecord record = withLongHistory(KeyOwnership.LEADERLESS, dot -> Sibling.value(dot, new byte[] {'v'}));
         for (String name : each(110, i -> "k" + i)) {
             int partition = script.ring().partitionOf(Key.of(name).bytes());
             script.cluster.machines.forEach(

@@ -95,6 +95,10 @@ class TxnFaultsTest {
                         () -> new SharedLogTest().aTransactionWhoseEntryWouldNotFitASegmentIsRefused(),
                         "value"),
                 fault(
+                        PlantedFault.LOCK_ENTRY_HAS_NO_LIMIT,
+                        () -> new SharedLogTest().aLockWhoseEntryWouldNotFitASegmentIsRefused(),
+                        "value"),
+                fault(
                         PlantedFault.ENTRY_OMITS_CLAIM,
                         () -> new SharedClaimTest().aDifferentRequestWithAnotherHomeIsRefused(),
                         "value"),
