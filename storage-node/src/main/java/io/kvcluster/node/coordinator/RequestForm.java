@@ -105,7 +105,7 @@ public final class RequestForm {
                         index == item.index()
                                 ? error.message()
                                 : (ofCondition ? "conditions[" : "operations[") + index
-                                        + "] failed in an earlier request with this key and another order, as follows: "
+                                        + "] failed in an earlier request with this idempotency key, whose items had another order: "
                                         + error.message(),
                         error.version())
                 .with(error.receipt());

@@ -311,7 +311,7 @@ public final class Invocation {
                     ? new Reply.Error("ERR Command not allowed inside a transaction")
                     : handler.run(this, data);
         } catch (ReplyException error) {
-            return data.replyTo(error);
+            return data.replyTo(this, error);
         }
     }
 }

@@ -105,7 +105,7 @@ public final class Scripts {
         try {
             return lists ? list(call, data) : call.run(data);
         } catch (ReplyException invalid) {
-            return data.replyTo(invalid);
+            return data.replyTo(call, invalid);
         }
     }
 
@@ -114,7 +114,7 @@ public final class Scripts {
         try {
             return Invocation.of(data.database, arguments);
         } catch (ReplyException refused) {
-            throw new Workspace.Abort(refused);
+            throw new Workspace.Abort(Invocation.word(arguments.getFirst()), refused);
         }
     }
 

@@ -61,10 +61,10 @@ final class Workspace {
         }
 
         /** For an error that Redis would not have had. */
-        Abort(ReplyException error) {
+        Abort(String command, ReplyException error) {
             this(
                     Reason.INVALID_OPERATION,
-                    "a command was refused: " + error.text().replaceFirst("^ERR ", ""));
+                    "the command '" + command + "' was refused: " + error.text().replaceFirst("^ERR ", ""));
         }
     }
 
@@ -84,9 +84,9 @@ final class Workspace {
     }
 
     /** <b>Must</b>: a refusal discards the other commands. Redis would have run them all, so no client expects a part. */
-    Reply replyTo(ReplyException error) {
+    Reply replyTo(Invocation call, ReplyException error) {
         if (error.refusal() != null && !isSingleCommand) {
-            throw new Abort(error);
+            throw new Abort(call.command().name(), error);
         }
         return error.reply();
     }

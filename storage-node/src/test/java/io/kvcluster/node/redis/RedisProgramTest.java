@@ -280,7 +280,8 @@ class RedisProgramTest {
         redis.pcall('memory', 'doctor', 'x') | unsupported command 'memory doctor'
         redis.pcall('scan', 0, 'type', 'set') | unsupported command 'scan type in script'
         redis.pcall('setrange', KEYS[1], 2e6, 'a') | more than the limit of 1048576
-        redis.pcall('set', ('k'):rep(5000), 1) | the key has 5000 bytes
+        redis.pcall('setrange', KEYS[1], 2e6, 'a') | the command 'setrange' was refused
+        redis.pcall('set', ('k'):rep(5000), 1) | the command 'set' was refused: the key has 5000 bytes
         redis.pcall('get', 'kvcluster.db.2/a') | reserved for database 2
         pcall(function() return coroutine.wrap end) | coroutine, which is not supported
         pcall(function() return loadstring('return 1') end) | loadstring, which is not supported

@@ -14,6 +14,7 @@ import io.kvcluster.node.rpc.RpcLimits;
 import io.kvcluster.node.wire.InvalidRequest;
 import io.kvcluster.node.wire.RequestRules;
 import io.kvcluster.node.wire.ResponseCodec;
+import io.kvcluster.node.wire.TxnRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -67,7 +68,8 @@ final class HttpBatch {
         if (body.get("operations") instanceof ArrayNode array) {
             return array;
         }
-        throw HttpJson.invalid("body.operations", "", "an array", "body.operations is missing or is not an array");
+        throw TxnRules.invalid(
+                Reason.INVALID_BODY, "body.operations", HttpJson.kind(body.path("operations")), "an array");
     }
 
     private static Command command(

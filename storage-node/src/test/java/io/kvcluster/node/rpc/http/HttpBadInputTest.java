@@ -807,7 +807,7 @@ class HttpBadInputTest {
     }
 
     private static void batches(List<Bad> table) {
-        batch(table, "no operations member", "{}", 400, Reason.INVALID_BODY, "body.operations", "array");
+        batch(table, "no operations member", "{}", 400, Reason.INVALID_BODY, "body.operations", "nothing", "array");
         batch(
                 table,
                 "operations is an object",
