@@ -20,7 +20,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "mapping", mixinStandardHelpOptions = true, description = "Show the partition and replicas of a key.")
+@Command(
+        name = "mapping",
+        mixinStandardHelpOptions = true,
+        description = "Show the partition, replicas and Raft leader of a key.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class MappingCommand implements Callable<Integer> {
     @Mixin

@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         description = {
             "Show how partitions are assigned to members.",
-            "Each cell of the map is a partition, drawn with the letter and colour of its primary. An exclamation mark means that fewer than a majority of its replicas are up. With -o json, the command prints the ring table."
+            "Each cell of the map is a partition, drawn with the letter and colour of its primary. An exclamation mark means that fewer than a majority of its replicas are up. The last line counts the Raft logs, which partitions with the same replicas share. With -o json, the command prints the ring table."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class RingCommand implements Callable<Integer> {
@@ -73,6 +74,18 @@ final class RingCommand implements Callable<Integer> {
         for (Member member : ring.members()) {
             out.println(legend(ring, member, views, ansi));
         }
+        out.printf("%n%s%n", logs(ring));
+    }
+
+    private static String logs(Ring ring) {
+        long logs = IntStream.range(0, ring.partitions())
+                .mapToObj(ring::log)
+                .distinct()
+                .count();
+        long changing =
+                IntStream.range(0, ring.partitions()).filter(ring::isHandedOver).count();
+        return "Raft logs: " + logs + " for " + ring.partitions() + " partitions"
+                + (changing == 0 ? "" : ", of which " + changing + " are changing their log");
     }
 
     private static String cell(ClusterView cluster, int partition, Ansi ansi) {
@@ -87,7 +100,7 @@ final class RingCommand implements Callable<Integer> {
     private String legend(Ring ring, Member member, Map<String, NodeView> views, Ansi ansi) {
         int position = ring.members().indexOf(member);
         int held = ring.partitionsOf(member.getStoreId()).size();
-        long primary = java.util.stream.IntStream.range(0, ring.partitions())
+        long primary = IntStream.range(0, ring.partitions())
                 .filter(p -> ring.primary(p).equals(member))
                 .count();
         NodeView view = views.get(member.getStoreId());

@@ -9,6 +9,8 @@ import io.grpc.Status;
 import io.kvcluster.client.FakeCluster;
 import io.kvcluster.client.FakeNode;
 import io.kvcluster.proto.kv.Reason;
+import io.kvcluster.ring.Ring;
+import io.kvcluster.ring.change.RingChange;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -406,6 +408,15 @@ class KvCommandsTest {
     }
 
     @Test
+    void ringCountsSharedLogs() {
+        Ring shared = RingChange.withSharedLogs(cluster.ring());
+        cluster.editRing(
+                table -> table.clearPartitions().addAllPartitions(shared.table().getPartitionsList()));
+
+        assertThat(Kv.run("ring", server).out()).contains("Raft logs: 1 for 16 partitions");
+    }
+
+    @Test
     void nodesMappingAndRingPrintClusterState() {
         assertThat(Kv.run("nodes", server).out())
                 .contains("NAME")
@@ -424,7 +435,8 @@ class KvCommandsTest {
         assertThat(ring.out())
                 .contains("primary of each partition")
                 .contains("ABCABCABCABCABCA")
-                .contains("holds 16, primary of 6");
+                .contains("holds 16, primary of 6")
+                .contains("Raft logs: 16 for 16 partitions");
         assertThat(Kv.run("ring", server, "-o", "json").json().path("partitions"))
                 .hasSize(16);
     }
