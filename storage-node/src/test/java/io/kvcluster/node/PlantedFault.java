@@ -421,6 +421,9 @@ public enum PlantedFault {
                     "step(new Event.MembershipChanged(next)); closeIfHandedOver();"))),
     MISSED_HANDOVER_COUNTS(
             patch("consensus.GroupRecovery", "PersistedGroup.afterMissedHandover(", "PersistedGroup.afterHandover(")),
+    PREVIOUS_LOG_MISSES_TRANSFER(patch("consensus.LoopShares", "ring.isHandedOver(partition) &&", "false &&")),
+    CLOSING_LOG_ASKS_ONLY_LEADER(patch("consensus.RaftReplica", "successorEpoch == 0 ? 0 : wantedIndex()", "0")),
+    CLOSED_LOG_IS_NO_SOURCE(patch("consensus.LoopShares", "logs.storedBetweenLogs(partition)", "StoredIndex.NONE")),
     SERVE_WITH_GAP(patch("consensus.PartitionLog", "return servesFrom > 0 || restoring;", "return servesFrom > 0;")),
     RESTART_FORGETS_GAP(patch("consensus.RaftReplica", "state.setGap(gap)", "state.setGap(gap).clearGap()")),
     UNLOCK_BEFORE_ENTRY_IS_KNOWN(patch(

@@ -2,6 +2,7 @@ package io.kvcluster.node.consensus;
 
 import com.google.protobuf.ByteString;
 import io.kvcluster.node.peer.MalformedMessageException;
+import io.kvcluster.node.replica.StoredIndex;
 import io.kvcluster.node.seams.Loop;
 import io.kvcluster.node.storage.raft.RaftLog;
 import io.kvcluster.proto.raft.GroupHeartbeats;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -400,6 +402,16 @@ final class LoopRaftGroups implements GroupRecovery.Host {
         return group != null && group.layout.name.equals(log) ? group : null;
     }
 
+    /** Runs the task on the log's own loop. */
+    void ifRunning(LogName log, Consumer<RaftReplica> task) {
+        LoopRaftGroups owner = node.loops().get(log.head() % node.loops().size());
+        owner.loop().post(() -> {
+            if (owner.running(log) instanceof RaftReplica group) {
+                task.accept(group);
+            }
+        });
+    }
+
     /** As of the last tick. Thread-safe. */
     List<MovingGroup> moving() {
         return moving;
@@ -508,6 +520,20 @@ final class LoopRaftGroups implements GroupRecovery.Host {
     private void onHandedOver(LogLayout log, long successorEpoch) {
         log.partitions.forEach(partition -> node.handedOverTo().accumulateAndGet(partition, successorEpoch, Math::max));
         node.loops().forEach(LoopRaftGroups::openSuccessorsSoon);
+    }
+
+    /**
+     * For a partition without a running log. If its previous log is closed, it has what the first entry of the next one stands for.
+     *
+     * <p><b>Must</b>: it is a source before that log starts. Two replicas could otherwise each wait for a log that the other has closed.
+     */
+    StoredIndex storedBetweenLogs(int partition) {
+        long next = node.handedOverTo().get(partition);
+        boolean closed = currentRing != null
+                && currentRing.isHandedOver(partition)
+                && currentRing.log(partition).epoch() == next
+                && !context.stateMachines().apply(partition).damaged();
+        return closed ? new StoredIndex(next, PersistedGroup.HANDOVER_INDEX, false) : StoredIndex.NONE;
     }
 
     /** Thread-safe. */

@@ -143,11 +143,19 @@ final class LoopShares {
                 : !logs.isDormant(partition);
     }
 
+    /**
+     * <b>Must</b>: during a handover, the previous log learns of it too. A replica that has lost data starts the new log at
+     * once, but the others may need its acknowledgement to close the previous one.
+     */
     void onRepairCompleted(int partition, String peer, StoredIndex copied) {
         if (attached[partition] instanceof PartitionLog attachedLog) {
-            RaftReplica log = attachedLog.share.log;
-            long recoveryEpoch = context.rings().get().recoveryEpoch();
-            log.tasks.submit(() -> log.onRepairCompleted(partition, peer, copied, recoveryEpoch));
+            Ring ring = context.rings().get();
+            Consumer<RaftReplica> report =
+                    log -> log.tasks.submit(() -> log.onRepairCompleted(partition, peer, copied, ring.recoveryEpoch()));
+            report.accept(attachedLog.share.log);
+            if (ring.isHandedOver(partition) && ring.log(partition).equals(attachedLog.share.layout.name)) {
+                logs.ifRunning(ring.previousLog(partition), report);
+            }
         }
     }
 
@@ -157,7 +165,7 @@ final class LoopShares {
                         log.share.layout.name.epoch(),
                         log.isRestoring() ? 0 : log.share.storedUpTo(),
                         log.isRestoring())
-                : StoredIndex.NONE;
+                : logs.storedBetweenLogs(partition);
     }
 
     /** Whether the local replica has this version of the key or a later one. */

@@ -20,6 +20,9 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
     /** Added to the election number to skip every term in which a lost vote may have been cast. */
     private static final long LOST_ELECTIONS = 1 << 20;
 
+    /** The entry that stands for all writes of the logs before a handover. */
+    static final long HANDOVER_INDEX = 1;
+
     static final PersistedGroup EMPTY =
             new PersistedGroup(PersistentState.EMPTY, GroupState.getDefaultInstance(), List.of());
 
@@ -137,7 +140,7 @@ record PersistedGroup(PersistentState stored, GroupState state, List<RaftEntry> 
     }
 
     private static LogPosition handoverEntry(long logEpoch) {
-        return new LogPosition(1, new Term(logEpoch, 0));
+        return new LogPosition(HANDOVER_INDEX, new Term(logEpoch, 0));
     }
 
     /**

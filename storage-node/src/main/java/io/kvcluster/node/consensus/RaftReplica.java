@@ -306,7 +306,8 @@ final class RaftReplica {
     void maintain() {
         wakeDormantReplicas();
         capacity.maintain(leader);
-        stateTransfer.retryGap(members);
+        // The leader of a closing log may have lost data, and then offers only the empty state of the next log.
+        stateTransfer.askNextMember(members, successorEpoch == 0 ? 0 : wantedIndex());
         tasks.run(() -> {
             discardStoredEntries();
             closeGap();
@@ -592,16 +593,16 @@ final class RaftReplica {
         if (recoveryEpoch != members.recoveryEpoch()) {
             copied = StoredIndex.NONE;
         }
-        stateTransfer.onRepairCompleted(
-                partition,
-                peer,
-                copied,
-                () -> core.transferTarget() instanceof LogPosition target ? target.index() : 0,
-                () -> leader);
+        stateTransfer.onRepairCompleted(partition, peer, copied, this::wantedIndex, () -> leader);
         if (core.transferTarget() instanceof LogPosition target && stateTransfer.hasReached(target.index())) {
             step(new Event.StateTransferred(target));
         }
         closeGap();
+    }
+
+    /** The index that a state transfer must reach; 0 for none. */
+    private long wantedIndex() {
+        return core.transferTarget() instanceof LogPosition target ? target.index() : 0;
     }
 
     private void closeGap() {

@@ -129,14 +129,22 @@ final class StateTransferTracker {
         return gap.getEpoch() < members.recoveryEpoch() && lacking.containsAll(others(members));
     }
 
-    /** Asks the members in turn, because the leader may have a gap too, or be this replica. Called about once a second. */
-    void retryGap(RaftMembers members) {
-        List<String> sources = hasGap()
-                ? others(members).stream().filter(context.peers()::isUp).toList()
-                : List.of();
+    /**
+     * Asks the members in turn for the partitions in the gap, because the leader may have a gap too, or be this replica. Called
+     * about once a second.
+     *
+     * @param wanted also asks for the partitions that have not reached this index
+     */
+    void askNextMember(RaftMembers members, long wanted) {
+        List<Integer> behind = layout.partitions.stream()
+                .filter(partition -> missing.containsKey(partition) || !hasReached(partition, wanted))
+                .toList();
+        List<String> sources = behind.isEmpty()
+                ? List.of()
+                : others(members).stream().filter(context.peers()::isUp).toList();
         if (!sources.isEmpty()) {
             String source = sources.get(attempts++ % sources.size());
-            missing.keySet().forEach(partition -> context.stateTransfers().start(partition, source));
+            behind.forEach(partition -> context.stateTransfers().start(partition, source));
         }
     }
 

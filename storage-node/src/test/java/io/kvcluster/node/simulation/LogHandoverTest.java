@@ -9,6 +9,7 @@ import io.kvcluster.ring.LogName;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Partitions that pass from their own Raft logs to a shared one, and back. */
@@ -68,6 +69,91 @@ class LogHandoverTest extends SharedLogScript {
         script.cluster.world.runForMillis(10_000);
 
         assertValue(lagging, "last");
+    }
+
+    /** Its new log starts at once, to record the loss. The previous one still needs its acknowledgement. */
+    @Test
+    void aHandoverFinishesAfterOneOfTwoReplicasHasLostData() {
+        script.operator.setDesired(3, 2, 2, 2);
+        script.await("two replicas are left", () -> script.ring().replicas(1).size() == 2 && script.operator.settled());
+        String value = compactLog(1);
+
+        damageInHandover(script.machines(script.ring().replicas(1)).getLast());
+        gate.hold(_ -> false);
+        script.cluster.world.runForMillis(20_000);
+
+        assertValue(first, value);
+    }
+
+    /** The damaged replica leads the previous log again, but can offer records only as a member of the new one. */
+    @Test
+    void aLaggingReplicaFinishesAHandoverWithTheRecordsOfAFollower() {
+        List<SimMachine> replicas = script.machines(script.ring().replicas(1));
+        Predicate<MessageGate.Sent> catchUp = catchUpOf(replicas.getLast(), 1);
+        gate.hold(catchUp);
+        String value = compactLog(1);
+
+        damageInHandover(replicas.getFirst());
+        gate.hold(catchUp);
+        script.cluster.world.runForMillis(10_000);
+        replicas.get(1).takeOffline();
+        script.cluster.world.runForMillis(10_000);
+        replicas.get(1).bringOnline();
+        script.cluster.world.runForMillis(5_000);
+        gate.hold(_ -> false);
+        script.cluster.world.runForMillis(20_000);
+
+        assertValue(first, value);
+    }
+
+    /** Neither of them can start the new log before it has copied a partition whose log the other has closed. */
+    @Test
+    void twoReplicasThatLagInDifferentLogsFinishAHandoverWithoutTheThird() {
+        SimMachine third = script.othersThan(first).getLast();
+        gate.hold(catchUpOf(second, 0).or(catchUpOf(third, 3)));
+        compactLog(0);
+        compactLog(3);
+        put(first, "old");
+        script.cluster.sharesLogs = true;
+        script.await("the handover has started", () -> script.ring().isHandedOver(1));
+        script.cluster.world.runForMillis(3_000);
+
+        first.takeOffline();
+        gate.hold(_ -> false);
+        script.cluster.world.runForMillis(20_000);
+
+        assertValue(second, "old");
+    }
+
+    /** The entries of a partition's own log, and all records. */
+    private static Predicate<MessageGate.Sent> catchUpOf(SimMachine machine, int partition) {
+        return sent -> sent.message().hasExchangeRequest()
+                ? sent.from().equals(machine.name)
+                : sent.to().equals(machine.name)
+                        && sent.isRaft(partition, message -> message.getAppend().getEntriesCount() > 0);
+    }
+
+    /** Returns the last value of the partition's key. */
+    private String compactLog(int partition) {
+        String value = "v".repeat(2_000);
+        for (int i = 0; i < 200; i++) {
+            StrongScript.applied(
+                    script.put(script.leader(partition), script.keyOf(partition), value, ConsistencyLevel.STRONG));
+        }
+        script.cluster.world.runForMillis(3_000);
+        return value;
+    }
+
+    /** Leaves all Raft messages held. */
+    private void damageInHandover(SimMachine machine) {
+        script.cluster.sharesLogs = true;
+        script.await("the handover has started", () -> script.ring().isHandedOver(1));
+        gate.hold(sent -> sent.message().hasGroupMessage()
+                || sent.message().hasGroupHeartbeats()
+                || sent.message().hasExchangeRequest());
+        script.await("all nodes know it", () -> script.allNodesUse(script.ring()));
+        script.ring().partitionsOf(script.ring().log(1)).forEach(partition -> script.markSuspect(machine, partition));
+        script.cluster.world.runForMillis(1_000);
     }
 
     @Test

@@ -31,6 +31,18 @@ class TxnFaultsTest {
                         () -> new LogHandoverTest().aHandoverKeepsAWriteThatIsOnlyInThePreviousLog(),
                         "value"),
                 fault(
+                        PlantedFault.PREVIOUS_LOG_MISSES_TRANSFER,
+                        () -> new LogHandoverTest().aHandoverFinishesAfterOneOfTwoReplicasHasLostData(),
+                        "value"),
+                fault(
+                        PlantedFault.CLOSING_LOG_ASKS_ONLY_LEADER,
+                        () -> new LogHandoverTest().aLaggingReplicaFinishesAHandoverWithTheRecordsOfAFollower(),
+                        "value"),
+                fault(
+                        PlantedFault.CLOSED_LOG_IS_NO_SOURCE,
+                        () -> new LogHandoverTest().twoReplicasThatLagInDifferentLogsFinishAHandoverWithoutTheThird(),
+                        "value"),
+                fault(
                         PlantedFault.MISSED_HANDOVER_COUNTS,
                         () -> new LogHandoverTest().aReplicaThatMissedAHandoverDoesNotLeadBeforeItHasTheRecords(),
                         "value"),
