@@ -281,6 +281,7 @@ public enum PlantedFault {
             "feed.Feed",
             "if (isWorthSaving(replica)) {",
             "included.set(replica.partition.number()); if (isWorthSaving(replica)) {")),
+    POLL_NAMES_OLDEST_UNAPPLIED_ENTRY(patch("consensus.PartitionLog", "unapplied.reversed()", "unapplied")),
     POLL_OMITS_UNAPPLIED_ENTRIES(patch("feed.journal.LoopPoll", "!poll.request().getIncludeUnapplied()", "true")),
     REPORT_WITHOUT_WHOLE_LOG(patch("feed.journal.LoopJournal", "&& setup.groups().hasWholeLog(partition)", "")),
     REPORT_WHILE_LOADING_LOG(

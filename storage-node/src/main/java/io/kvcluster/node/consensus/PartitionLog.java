@@ -10,6 +10,8 @@ import io.kvcluster.node.version.KeyRecord;
 import io.kvcluster.node.version.RecordMeta;
 import io.kvcluster.raft.Effect;
 import io.kvcluster.raft.Term;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -164,10 +166,12 @@ final class PartitionLog implements RaftStateMachine.UnstoredEntries {
 
     @Override
     public void forEachUnapplied(BiConsumer<Key, RecordMeta> record) {
+        List<LoggedRecord> unapplied = new ArrayList<>();
         share.entries.forEachUnstored(partition, each -> {
             if (each.entry.index > share.appliedIndex()) {
-                record.accept(each.key, Objects.requireNonNull(each.meta()));
+                unapplied.add(each);
             }
         });
+        unapplied.reversed().forEach(each -> record.accept(each.key, Objects.requireNonNull(each.meta())));
     }
 }

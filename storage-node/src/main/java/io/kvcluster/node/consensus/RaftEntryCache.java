@@ -186,7 +186,7 @@ final class RaftEntryCache {
         }
     }
 
-    /** Visits each record of the partition that is not stored yet. */
+    /** Visits each record of the partition that is not stored yet. Those of one key come newest first. */
     void forEachUnstored(int partition, Consumer<LoggedRecord> visitor) {
         for (LoggedRecord latest : newestOf(partition).values()) {
             for (LoggedRecord each = latest; each != null && !each.isStored(); each = each.older) {

@@ -77,7 +77,7 @@ public final class RaftStateMachine {
         /** Visits every record that is not stored yet, committed or not. */
         void forEach(BiConsumer<Key, RecordMeta> record);
 
-        /** Visits the record of every entry that is not applied yet. */
+        /** Visits the record of every entry that is not applied yet. <b>Must</b>: a key's latest record comes last. */
         void forEachUnapplied(BiConsumer<Key, RecordMeta> record);
 
         /** An entry that is not known yet can have any version above this timestamp. {@link Long#MAX_VALUE} for none. */

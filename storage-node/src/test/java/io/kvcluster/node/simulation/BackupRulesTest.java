@@ -196,6 +196,31 @@ class BackupRulesTest {
         assertNewChainWithoutTheKey(backup);
     }
 
+    /** The followers have two unapplied entries of the key, and the archive already has the state of the first: its promotion. */
+    @Test
+    void aRoundOfFollowersHasTheLastWriteWhoseCommitTheyDoNotKnow() throws IOException {
+        BackupScript backup = new BackupScript(LONG_HOLD);
+        WatchScript cluster = backup.cluster;
+        cluster.put(cluster.key, "old");
+        SimMachine archiver = cluster.electLeader();
+        backup.awaitUpload();
+        StrongScript.core(archiver).groups().transferLeadership(() -> {});
+        cluster.runForMillis(300);
+        SimMachine leader = cluster.script.leader(WatchScript.PARTITION);
+        cluster.otherReplicas(leader).forEach(follower -> cluster.slow(leader, follower, 50));
+
+        cluster.put(leader, cluster.key, "new", ConsistencyLevel.STRONG);
+        cluster.separate(leader);
+        long acknowledged = backup.millis();
+        backup.awaitUpload();
+
+        long millis = acknowledged;
+        while (backup.find(millis).orElseThrow().beginMillis() <= acknowledged) {
+            millis += 10;
+        }
+        assertThat(backup.restore(millis)).as(RESTORED).containsEntry(cluster.key, "new");
+    }
+
     /** Followers learn of a commit late, so each round finds the release among their unapplied entries. */
     @Test
     @Tag("tier2")
@@ -432,6 +457,10 @@ class BackupRulesTest {
                 new FaultScript(
                         PlantedFault.CHUNK_WITH_LATER_CURSOR,
                         scripts::aSuccessorReadsTheChangesThatWereNotUploaded,
+                        RESTORED),
+                new FaultScript(
+                        PlantedFault.POLL_NAMES_OLDEST_UNAPPLIED_ENTRY,
+                        scripts::aRoundOfFollowersHasTheLastWriteWhoseCommitTheyDoNotKnow,
                         RESTORED),
                 new FaultScript(
                         PlantedFault.RESTORE_LATER_SNAPSHOT,
