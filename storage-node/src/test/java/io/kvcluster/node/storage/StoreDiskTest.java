@@ -331,6 +331,30 @@ class StoreDiskTest {
         assertThat(put(node, 0, "more", new byte[900], 1)).isInstanceOf(AppendResult.Durable.class);
     }
 
+    /** Index files and the segment for relocations can take the last byte. */
+    @Test
+    void aCompactedSegmentIsDeletedWithoutAnyFreeSpace() throws StoreException {
+        SimulatedStore node = SimulatedStore.openReady(disk);
+        StoreConfig config = SimulatedStore.config(new Durability.Fsync());
+        disk.capacity(used() + config.log().reserveBytes() + 4L * config.segmentBytes());
+        for (int key = 0;
+                !put(node, key < 40 ? 1 : 2, "key-" + key, new byte[900], 1 + key)
+                        .equals(FULL);
+                key++) {}
+        runForSeconds(node, 2);
+
+        // The first removal also deletes the checkpoint, which frees some space.
+        for (int partition : new int[] {1, 2}) {
+            assertThat(node.drop(partition)).isInstanceOf(AppendResult.Durable.class);
+            for (int millis = 0; millis < 10_000; millis++) {
+                disk.capacity(used());
+                node.environment.runFor(TimeUnit.MILLISECONDS.toNanos(1));
+            }
+        }
+
+        assertThat(disk.list("log")).doesNotContain("00000001.seg", "00000002.seg", "00000003.seg");
+    }
+
     /**
      * Network file systems and thin volumes report a full disk only at fsync. A retried fsync can falsely report
      * success, so no acknowledgement may depend on one.

@@ -229,6 +229,7 @@ final class Compactor implements CompactionRound.Host {
             }
         }
         boolean shortOfSpace = setup.log.isLowOnSpace();
+        reserveSpaceForRemovals();
         long rest = setup.bounds.effectiveMinLogBytes(setup.log.diskBytes());
         long neededBytes = Math.max(liveBytes + unsealedCopyBytes, rest);
         urgency = shortOfSpace ? CompactionBounds.MAX_URGENCY : CompactionBounds.urgency(sealedBytes, neededBytes);
@@ -369,6 +370,20 @@ final class Compactor implements CompactionRound.Host {
         });
     }
 
+    /** <b>Must</b>: a removal can be recorded even if index files and relocations take the last byte. No space would return otherwise. */
+    private void reserveSpaceForRemovals() {
+        if (setup.log.isLowOnSpace() && !stopped) {
+            SegmentGaps now = gaps;
+            var _ = setup.files.offer(() -> {
+                try {
+                    now.reserveSpace(setup.disk);
+                } catch (IOException failed) {
+                    log.debug("No space was set aside for the next removal; the next check tries again", failed);
+                }
+            });
+        }
+    }
+
     private boolean writeGaps(SegmentGaps now) {
         try {
             now.save(setup.disk);
@@ -408,6 +423,7 @@ final class Compactor implements CompactionRound.Host {
         undeleted -= segments;
         updateLog();
         saving = false;
+        reserveSpaceForRemovals();
         setup.log.checkDiskSpace();
         if (setup.log.isLowOnSpace()) {
             setup.files.offer(() -> setup.loop.post(this::checkNow)); // It follows the space check.

@@ -62,6 +62,10 @@ record SegmentGaps(List<Gap> gaps) {
         SmallFile.write(disk, NAME, this);
     }
 
+    void reserveSpace(Disk disk) throws IOException {
+        SmallFile.reserve(disk, NAME, this);
+    }
+
     boolean contains(int number) {
         return gaps.stream().anyMatch(gap -> gap.contains(number));
     }

@@ -26,6 +26,7 @@ public final class SmallFile {
 
     private static final int MAX_BYTES = 16 << 20;
     private static final int CRC_LINE = 10;
+    private static final int RESERVE_MARGIN_BYTES = 512;
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
@@ -36,7 +37,7 @@ public final class SmallFile {
         byte[] json = JSON.writeValueAsBytes(value);
         ByteBuffer bytes = ByteBuffer.allocate(json.length + CRC_LINE);
         bytes.put(json).put(crcLine(json)).flip();
-        String temporary = name + ".tmp";
+        String temporary = temporary(name);
         disk.delete(temporary);
         try (DiskFile file = disk.create(temporary, bytes.remaining())) {
             file.write(bytes, 0);
@@ -44,6 +45,18 @@ public final class SmallFile {
         }
         disk.rename(temporary, name);
         disk.syncDirectory(directoryOf(name));
+    }
+
+    /** Sets aside the space for the next {@link #write}, whose value may be twice as large as this one. */
+    static void reserve(Disk disk, String name, Object value) throws IOException {
+        if (!disk.exists(temporary(name))) {
+            disk.create(temporary(name), 2L * JSON.writeValueAsBytes(value).length + RESERVE_MARGIN_BYTES)
+                    .close();
+        }
+    }
+
+    private static String temporary(String name) {
+        return name + ".tmp";
     }
 
     /**
