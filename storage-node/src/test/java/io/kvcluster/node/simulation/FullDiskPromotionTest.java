@@ -58,7 +58,7 @@ class FullDiskPromotionTest {
     @Tag("tier2")
     @Tag("transaction")
     void aReplicaThatWasLeftBehindCatchesUpOnItsFullDisk() {
-        List<Key> keys = storeAndFillDisks(128, 640);
+        List<Key> keys = storeAndFillDisks(128, 660);
 
         assertThat(deleteInOneTransaction(keys, 8)).as(OUTCOME).isInstanceOf(Outcome.Committed.class);
     }
